@@ -25,8 +25,7 @@ _UNKNOWN_EFFECT = 0.5  # for the order only; most alerts without an estimate con
 _INSTABILITIES = ("unstable", "damping", "edgewise", "unstable_mode", "state_space_unstable")
 # These state a limit of the chosen model, which holds whatever the user's files contain.
 _GENERIC = ("open_loop", "no_blade_data", "generic_controller", "light_damping", "sampling_error")
-# The codes of the alerts that a cause can bring about. Of one code, the larger effect is the cause;
-# there must be no other cycle.
+# The codes of the alerts that a cause can bring about; there must be no cycle.
 _CONSEQUENCES = {
     "no_aerodynamics": "no_controller deck_condition",
     "deck_condition": "undamped light_damping large_motion",  # without aerodynamic damping
@@ -43,8 +42,9 @@ _CONSEQUENCES = {
     "frequency_grid": "sea_spectrum unresolved_resonance",
     "unstable": "damping light_damping overspeed rotor_convergence large_motion",
     "damping": "light_damping overspeed rotor_convergence",
-    "edgewise": "light_damping blade_stall",
-    "undamped": "undamped light_damping unresolved_resonance",
+    "edgewise": "light_damping",
+    "blade_stall": "light_damping",
+    "undamped": "light_damping unresolved_resonance",
     "offset": "large_motion",
     "large_motion": (
         "air_gap slack_line taut_line stiffening rare_offsets line_shape fixed_line_shape"
@@ -70,6 +70,9 @@ class Alert:
         Names of the load cases that it concerns; empty: all.
     effect : float or None
         Estimated relative error of the result that the message names; None without an estimate.
+    channels : tuple of str
+        The channels that a limit of the model can make inaccurate; empty if the alert concerns the
+        input or the design.
     related : tuple of Alert
         Further alerts with the same cause; only `by_cause` fills it.
     """
@@ -80,6 +83,7 @@ class Alert:
     remedy: str = ""
     states: tuple[str, ...] = ()
     effect: float | None = None
+    channels: tuple[str, ...] = ()
     related: tuple[Alert, ...] = ()
 
     def __str__(self) -> str:
@@ -234,14 +238,13 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
 def _explains(group: list[Alert], alert: Alert) -> bool:
     """Return whether `alert` can be a consequence of a group of similar alerts.
 
-    The group must concern a load case of the alert. Between alerts of the same code, the larger
-    effect is the cause. A warning never explains an error, which it would hide.
+    The group must concern a load case of the alert. A warning never explains an error, which it
+    would hide.
     """
-    # `states` names an alert's load cases (empty for all); `effect` is its relative error.
+    # `states` names an alert's load cases, and is empty for all.
     cause = group[0]
     return (
         alert.code in _CONSEQUENCES.get(cause.code, "").split()
-        and (cause.code != alert.code or (cause.effect or 0) > (alert.effect or 0))
         and (cause.severity == ERROR or alert.severity != ERROR)
         and any(not a.states or set(a.states) & set(alert.states) for a in group)
     )

@@ -16,6 +16,11 @@ from enum import Enum, auto
 from model.reuse import shared_results
 
 STEEL_EXPONENT, BLADE_EXPONENT = 4.0, 10.0  # Wöhler, of welded steel and of glass fibre
+_DESIGN_CHANNELS = (
+    *("PtfmSurge", "PtfmSway", "PtfmRoll", "PtfmPitch", "NcIMUTAxs", "NcIMUTAys"),
+    *("TwrBsMxt", "TwrBsMyt", "YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1"),
+    *("RotSpeed", "GenPwr"),
+)
 MEMBER_LOADS = {
     "FKxe": "shear x",
     "FKye": "shear y",
@@ -520,6 +525,13 @@ def channel_index(name: str, names: Sequence[str]) -> int:
 def si_units(*names: str) -> dict[str, str]:
     """Return the SI units of channels by their names."""
     return {name: definition(name).unit for name in names}
+
+
+def design_channels(names: Iterable[str]) -> list[str]:
+    """Return the channels among `names` that size a floating turbine and its moorings."""
+    return [
+        n for n in names if n in _DESIGN_CHANNELS or definition(n).location is Location.FAIRLEAD
+    ]
 
 
 def located_at(names: Iterable[str], *locations: Location) -> list[str]:

@@ -6,7 +6,7 @@ from fowtio.analysis.load_case import EXTREME, LoadCase, Operation
 from fowtio.analysis.model import ModelOptions
 from model.dynamics.settings import Settings
 from model.environment.wind import WindState, turbulence_sigma
-from model.environment.wind_grid import WindGrid
+from model.environment.wind_grid import POINTS, WindGrid
 from model.turbine.structure.turbine import TurbineStructure
 
 
@@ -34,9 +34,8 @@ def turbulent_wind(
 def wind_grid(structure: TurbineStructure, settings: Settings) -> WindGrid:
     """Return the grid of the turbulent wind field of a turbine."""
     rotor, tower = structure.rotor, structure.tower
-    return WindGrid.around(
-        rotor.diameter, structure.hub_height, tower.base_height, settings.wind_grid
-    )
+    points = settings.wind_grid or POINTS
+    return WindGrid.around(rotor.diameter, structure.hub_height, tower.base_height, points)
 
 
 def turbulence_intensity(case: LoadCase | Operation, options: ModelOptions) -> float:

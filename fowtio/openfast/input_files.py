@@ -42,10 +42,9 @@ from fowtio.openfast.controller import ControllerChoice
 from fowtio.openfast.convert_floater import tension_outputs, without_outputs
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
-from fowtio.openfast.turbsim import turbsim_input
+from fowtio.openfast.turbsim import GRID_POINTS, turbsim_input
 from fowtio.progress import log
 from fowtio.study.design_physics import major_strips
-from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
 from model.loads.channels import MOTION_CHANNELS
@@ -137,7 +136,7 @@ class Run:
     transient: float = 0.0
     step: float = STEP
     clearance: float = CLEARANCE
-    grid_points: int = Settings.wind_grid
+    grid_points: int = GRID_POINTS
     shear: float = 0.0
     intensity: float = 0.0
     deck: Path | None = None

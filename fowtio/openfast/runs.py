@@ -22,7 +22,7 @@ from fowtio.analysis.load_case_points import (
     named_case,
 )
 from fowtio.analysis.model import ALL_DOFS
-from fowtio.analysis.wind import shear_exponent, turbulence_intensity
+from fowtio.analysis.wind import shear_exponent, turbulence_intensity, wind_grid
 from fowtio.atomic import copy_path, move_file, path_inside, program_log, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.events import Event, Release, event_case, event_duration, require_possible, wind_of
@@ -41,6 +41,7 @@ from fowtio.openfast.controller import ControllerChoice, choose_controller, deck
 from fowtio.openfast.deck_values import deck_values
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
 from fowtio.openfast.missing import active_controls, missing_files, require_coefficients
+from fowtio.openfast.turbsim import GRID_POINTS
 from fowtio.openfast.version5 import is_version_5, refuse_fast7, write_version_5
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
@@ -50,7 +51,6 @@ from fowtio.study.references import Reference
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.validation.replay.transfer import slowest_period
-from model.dynamics.settings import Settings
 from model.environment.wind_grid import CLEARANCE
 from model.values import differences
 
@@ -190,7 +190,7 @@ def _planned_run(
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
-        grid_points=operating_points.settings.wind_grid,
+        grid_points=operating_points.settings.wind_grid or GRID_POINTS,
         switches=_rotor_switches(source.study, deck, operating_points.point_of(case)),
         shear=shear_exponent(case, deck.shear),
         intensity=turbulence_intensity(case, operating_points.model.options)
@@ -423,6 +423,8 @@ def reference_table(study: Study, folder: Path) -> str:
                 "tolerance": reference.tolerance,
             }
         )
+        if reference.grid_spacing:
+            rows[-1]["grid_spacing"] = reference.grid_spacing
         if reference.wind_fields:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
     lines = text_by_schema(STUDY_FILE, "", {"references": rows}).split("\n")
@@ -568,6 +570,10 @@ def _with_references(
         files, fields = [record(folder, run) for run in case_runs], _wind_fields(case_runs, folder)
         new = Reference(case=case, files=tuple(files), discard=transient, tolerance=TOLERANCE)
         new = replace(new, wind_fields=fields)
+        if case_runs[0].intensity:  # so that the grid is known even if the fields are deleted
+            settings = replace(study.settings, wind_grid=case_runs[0].grid_points)
+            grid = wind_grid(operating_points.model.structure, settings)
+            new = replace(new, grid_spacing=round(grid.mean_spacing, 2))
         if old := old_references.get(case):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
         references.append(new)
@@ -599,7 +605,7 @@ def _description(run: Run, deck: Deck) -> str:
     wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
     seas = "; ".join(repr(sea) for sea in case.seas)
     options = "".join(f"{name} {free}\n" for name, free in run.switches)
-    if run.intensity and run.grid_points != Settings.wind_grid:
+    if run.intensity and run.grid_points != GRID_POINTS:
         options += f"wind grid {run.grid_points}\n"
     if run.intensity and run.clearance != CLEARANCE:
         options += f"clearance {run.clearance:g} m\n"

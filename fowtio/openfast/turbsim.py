@@ -6,6 +6,8 @@ from fowtio.analysis.load_case import LoadCase
 from model.environment.wind_grid import CLEARANCE, WindGrid
 from model.turbine.structure.turbine import TurbineStructure
 
+GRID_POINTS = 17
+"""Along each side, by default. TurbSim's time grows with the sixth power of this number."""
 _STEP = 0.25  # s
 
 

@@ -44,15 +44,18 @@ def omitted_physics_alerts(results: Sequence[LoadCaseResult]) -> Iterator[Alert]
         return
 
     offsets = [item.largest.get(OFFSET, 0.0) for item in (storm, fuller)]
-    figures = {
-        ("tension", "kN"): [_tension(item) / 1e3 for item in (storm, fuller)],
-        ("offset", "m"): offsets,
-    }
-    shortfalls = {
-        f"{label} is {number(full)} instead of {number(stated)} {unit}": 1 - stated / full
-        for (label, unit), (stated, full) in figures.items()
-        if stated < (1 - WARNING_EFFECT) * full
-    }
+    lines = upper_tensions(storm.model.mooring, storm.largest)
+    figures = (
+        ("tension", "kN", lines, [_tension(item) / 1e3 for item in (storm, fuller)]),
+        ("offset", "m", [OFFSET], offsets),
+    )
+    shortfalls: dict[str, float] = {}
+    channels: list[str] = []
+    for label, unit, names, (stated, full) in figures:
+        if stated < (1 - WARNING_EFFECT) * full:
+            text = f"{label} is {number(full)} instead of {number(stated)} {unit}"
+            shortfalls[text] = 1 - stated / full
+            channels += names
     if shortfalls:
         yield Alert(
             severity=WARNING,
@@ -62,6 +65,7 @@ def omitted_physics_alerts(results: Sequence[LoadCaseResult]) -> Iterator[Alert]
             remedy=f"Add {' and '.join(study_lines.values())} to the study, or use fowtio loads.",
             states=(name,),
             effect=max(shortfalls.values()),
+            channels=tuple(channels),
         )
 
 

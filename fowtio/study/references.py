@@ -121,6 +121,13 @@ class Reference(RecordSetup):
         " found from the time series",
         (),
     )
+    grid_spacing: float | None = entry(
+        "GridSpacing",
+        number("m", above=0),
+        "distance of the points of the records' wind field, which the model adopts; -: that of"
+        " WindFields or of the deck's field, or else WindGrid",
+        None,
+    )
     line: int = 0
     tolerances: tuple[Tolerance, ...] = ()
     gives_spectrum: bool = False

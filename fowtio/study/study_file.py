@@ -483,7 +483,10 @@ SETTINGS = defaults_of(
     ),
     Value("StandardErrors", "standard_errors", FLAG, "also the sampling errors of all statistics"),
     Value(
-        "WindGrid", "wind_grid", _COUNTS["wind_grid"], "points along each side of the wind field"
+        "WindGrid",
+        "wind_grid",
+        _COUNTS["wind_grid"],
+        "points along each side of the wind field; by default 33, and 17 in fowtio openfast",
     ),
     Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
     Value(

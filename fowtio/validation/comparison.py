@@ -48,7 +48,12 @@ from fowtio.validation.reference.sample_statistics import (
     sample_statistics,
 )
 from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
-from fowtio.validation.reference.wind_field import SAME, start_in_field
+from fowtio.validation.reference.wind_field import (
+    SAME,
+    on_grid_of_records,
+    start_in_field,
+    wind_grid_findings,
+)
 from fowtio.validation.regular import (
     model_raos,
     regular_figures,
@@ -66,6 +71,7 @@ from fowtio.validation.replay.responses import (
 )
 from fowtio.validation.replay.start import LEAD_IN, after_lead_in, ringing
 from fowtio.validation.replay.transfer import TransferModel, slowest_period, transfer_model
+from fowtio.validation.replay.wave_grid import wave_grid_findings
 from fowtio.validation.results import (
     MEAN,
     NAN,
@@ -145,7 +151,7 @@ def validate(
     >>> study = fowtio.load("my_study/oc4.fowt")
     >>> fowtio.validate(fowtio.build(study), study.references[0]).verdict
     """
-    operating_points = as_operating_points(model)
+    operating_points = on_grid_of_records(as_operating_points(model), reference)
     with_standard_errors = replace(
         operating_points, settings=replace(operating_points.settings, standard_errors=True)
     )
@@ -164,6 +170,8 @@ def validate(
         validation = compare_table(prediction, reference, raos)
     else:
         validation = _compare_sources(prediction, reference, sources, quadratic_drag)
+        findings = (*validation.findings, *wind_grid_findings(prediction))
+        validation = replace(validation, findings=findings)
 
     alerts = concerning(loads_alerts(operating_points.model, [prediction]), [reference.case])
     if has_errors(alerts):
@@ -373,7 +381,9 @@ def _compare_spectra(
                 log.warning(f"{reference.case} has no replay with quadratic drag, because {error}")
 
     small = {(c.channel, c.quantity) for c in validation.checks if c.negligible}
-    return replace(validation, findings=validation.findings + check_records(model, records, small))
+    findings = check_records(model, records, small)
+    findings += wave_grid_findings(model, stationary, spectra, small)
+    return replace(validation, findings=validation.findings + findings)
 
 
 def _may_be_due_to_drag(check: Check) -> bool:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
@@ -36,17 +35,18 @@ from fowtio.validation.differences import Compared
 from fowtio.validation.groups import GroupVerdict, case_line, group_verdicts
 from fowtio.validation.inference.study import InferredCase, infer_study
 from fowtio.validation.reference.records import check_recorded_sea
+from fowtio.validation.reference.wind_field import on_grid_of_records
 from fowtio.validation.replay.responses import ReplayError
 from fowtio.validation.results import Case, NotCompared, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
-from model.catalogue import definition
 from model.describe import brief_repr
 from model.reuse import cached_property
 
 MOST_SEARCHED = 4  # failing load cases; further ones usually repeat their causes
 _TURBULENT_EFFORT = 10.0  # time of a simulated replay over that of a linear one
 # These warnings estimate an error of σ or DEL. Others concern extremes, the design or the input.
-_ESTIMATES = ("data_range", "light_damping", "drift_pairs", "stiffening", "turbulent_wake")
+_ESTIMATES = ("data_range", "light_damping", "drift_pairs", "stiffening")
+_OF_OPENFAST = "minimum_pitch"  # a note on OpenFAST's results, which matters if they differ
 
 Outcome = Validation | DecayComparison | NotCompared
 Row = TypeVar("Row", Reference, DecayReference)
@@ -128,9 +128,12 @@ class StudyValidation:
     @property
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the compared load cases, except those whose effect was measured."""
-        alerts = concerning(
-            operating_point_alerts(self.operating_points), (c.case for c in self.comparisons)
+        failing = {c.case for c in self.comparisons if c.failures}
+        ranked = (
+            replace(a, severity=WARNING) if a.code == _OF_OPENFAST and failing & {*a.states} else a
+            for a in operating_point_alerts(self.operating_points)
         )
+        alerts = concerning(ranked, (c.case for c in self.comparisons))
         left_out = (
             Alert(severity=WARNING, code="not_compared", message=f"Not compared: {records}")
             for records in self.not_compared
@@ -146,7 +149,7 @@ class StudyValidation:
         """
         if alert.severity != WARNING or alert.code not in _ESTIMATES:
             return False
-        named = {word for word in re.findall(r"[\w\[\]]+", alert.message) if definition(word).unit}
+        named = set(alert.channels)
         measured: dict[str, set[str]] = {}  # the channels with a DEL, by load case
         for comparison in self.comparisons:
             if not alert.states or comparison.case in alert.states:
@@ -295,9 +298,7 @@ def explained(validation: StudyValidation, jobs: int = 1) -> StudyValidation:
         return validation
     points = validation.operating_points
     known = {case.name: case.known for case in validation.inferred}
-    tasks = [
-        (points.with_cases([points.named_case(c.case)]), c, known.get(c.case, ())) for c in searched
-    ]
+    tasks = [(on_grid_of_records(points, c.reference), c, known.get(c.case, ())) for c in searched]
     with workers(min(jobs, len(tasks))) as run:
         results = run(_search, tasks, message="%d of %d failing load cases searched")
     found = dict(zip(searched, results, strict=True))

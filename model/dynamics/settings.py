@@ -49,9 +49,10 @@ class Settings:
         Whether the sampling errors of all statistics are estimated. They are otherwise NaN.
     seed : int
         Seed of the random phases of these records.
-    wind_grid : int
-        Number of points along each side of the turbulent wind field, in the model and in the
-        TurbSim runs of `fowtio openfast`.
+    wind_grid : int, optional
+        Number of points along each side of the turbulent wind field. By default the model has 33,
+        at which its DELs have converged, and the TurbSim runs of `fowtio openfast` have 17. A
+        comparison with records takes the resolution of their wind field, where that is known.
     duration : float
         Reference period of the expected extremes [s].
     del_method : str
@@ -84,7 +85,7 @@ class Settings:
     realisations: int | None = None
     standard_errors: bool = False
     seed: int = 0
-    wind_grid: int = 17
+    wind_grid: int | None = None
     duration: float = 3600.0
     del_method: str = "rainflow"
     all_locked_rotors: bool = False
@@ -117,7 +118,7 @@ class Settings:
 
         for name, minimum in MINIMUM_COUNTS.items():
             value = getattr(self, name)
-            if name == "realisations" and value is None:
+            if name in ("realisations", "wind_grid") and value is None:
                 continue
             if not isinstance(value, Integral) or value < minimum:
                 yield f"{name} is {value!r}, expected a whole number of {minimum} or more"

@@ -22,6 +22,7 @@ from model.reuse import cached_property
 from model.trilinear import trilinear
 
 _RATES_PER_OCTAVE = 5  # at which the coherence is factorised; the nearest errs by at most 7 %
+_INCOHERENT = 7.0  # exponent at which the coherence of neighbours is below 0.001
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -72,11 +73,19 @@ class WindField:
         """The time of the field that is at the origin at time zero [s], as in InflowWind."""
         return 0.0 if self.periodic else self.y[-1] / self.mean_speed
 
+    @property
+    def mean_spacing(self) -> float:
+        """Side [m] of a square with the area of one cell of the grid."""
+        return float(np.sqrt((self.y[1] - self.y[0]) * (self.z[1] - self.z[0])))
+
     @cached_property
     def _varying(self) -> NDArray:
         """The velocity about its mean at each node, with the first step repeated at the end."""
-        varying = self.velocity - self.velocity.mean(axis=0, dtype=float).astype(np.float32)
-        return np.ascontiguousarray(np.concatenate([varying, varying[:1]]), np.float32)
+        mean = self.velocity.mean(axis=0, dtype=float).astype(np.float32)
+        varying = np.empty((len(self.time) + 1, *mean.shape), np.float32)
+        np.subtract(self.velocity, mean, out=varying[:-1])
+        varying[-1] = varying[0]
+        return varying
 
     def turbulence(self, time: NDArray, position: NDArray) -> NDArray:
         """Return the wind about its mean [m/s] at times [s] and points (times, ..., 3) [m].
@@ -120,14 +129,12 @@ def random_field(
     rate_levels = np.round(_RATES_PER_OCTAVE * np.log2(coherence_rate(wind, omega)))
     for level in np.unique(rate_levels):
         rate = 2 ** (level / _RATES_PER_OCTAVE)
-        factor = np.linalg.cholesky(np.exp(-rate * distance) + 1e-9 * np.eye(grid.size))
-        factor[np.abs(factor) < 1e-6] = 0.0  # products of tiny numbers are slow
-        factor = factor.astype(np.float32)
         band = np.flatnonzero(rate_levels == level)
         phase = 2 * np.pi * rng.random((len(band), 3, grid.size), dtype=np.float32)
-        # Row 0 is the mean, which stays zero. The products sum over the nodes.
-        harmonics.real[1 + band] = amplitude[band] * np.tensordot(np.cos(phase), factor, (2, 1))
-        harmonics.imag[1 + band] = amplitude[band] * np.tensordot(np.sin(phase), factor, (2, 1))
+        real, imag = _correlated(np.stack([np.cos(phase), np.sin(phase)]), rate * distance)
+        # Row 0 is the mean, which stays zero.
+        harmonics.real[1 + band] = amplitude[band] * real
+        harmonics.imag[1 + band] = amplitude[band] * imag
 
     hub_yz = hub[1:]
     y, z = (np.unique(coordinate) for coordinate in (grid.nodes + hub_yz).T)
@@ -141,3 +148,15 @@ def random_field(
         hub_height=hub[2],
         periodic=True,
     )
+
+
+def _correlated(independent: NDArray, decay: NDArray) -> NDArray:
+    """Give independent values (..., nodes) the correlation exp(-decay) (nodes, nodes)."""
+    if decay[0, 1:].min() > _INCOHERENT:
+        return independent
+    # Arithmetic with tiny numbers is slow, so they are avoided in the coherence and in its factor.
+    coherence = np.exp(-decay, out=np.zeros_like(decay), where=decay < 3 * _INCOHERENT)
+    factor = np.linalg.cholesky(coherence + 1e-9 * np.eye(len(decay)))
+    factor = np.where(np.abs(factor) < 1e-6, 0.0, factor).astype(np.float32)
+    columns = independent.reshape(-1, len(decay)).T
+    return scipy.linalg.blas.strmm(1.0, factor, columns, lower=True).T.reshape(independent.shape)

@@ -14,6 +14,7 @@ from numpy.typing import NDArray
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.reuse import cached_property
 
+POINTS = 33  # along each side; validation/scripts/wind_grid.py shows the convergence
 CLEARANCE = 30.0  # m; width of the field on each side of the rotor, for sway and roll
 STEP = 0.1  # s at full scale
 _FULL_SCALE = 100.0  # m; smaller rotors have a Froude-scaled time step
@@ -71,6 +72,11 @@ class WindGrid:
     def spacing(self) -> tuple[float, float]:
         """Lateral and vertical distance of the nodes [m]."""
         return self.width / (self.points - 1), self.height / (self.points - 1)
+
+    @property
+    def mean_spacing(self) -> float:
+        """Side [m] of a square with the area of one cell."""
+        return float(np.sqrt(np.prod(self.spacing)))
 
     @property
     def size(self) -> int:

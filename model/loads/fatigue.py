@@ -19,6 +19,7 @@ from numpy.typing import ArrayLike
 from model.catalogue import definition
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
+from model.frequencies import integration_weights
 from model.loads.sn_curves import MEGAPASCAL, SNCurve
 
 RANGE_METHODS = ("dirlik", "tovo_benasciutti", "zhao_baker", "narrow_band")
@@ -277,6 +278,18 @@ def damage_equivalent_load(ranges: RangeDistribution, power: np.ndarray | float)
     Source: MLife manual.
     """
     return (ranges.rate * range_moment(ranges, power)) ** (1 / power)
+
+
+def single_moment_del(spectra: np.ndarray, omega: np.ndarray, power: np.ndarray) -> np.ndarray:
+    """Return a measure (...) that is proportional to the DEL, to compare changed spectra.
+
+    It is the root of the moment of the order 2/m of `spectra` (..., frequencies), with the Wöhler
+    exponents m in `power` (...).
+
+    Source: Larsen and Lutes (1991).
+    """
+    weighted = spectra * omega ** (2 / np.asarray(power)[..., None])
+    return np.sqrt(np.maximum(weighted @ integration_weights(omega), 0.0))
 
 
 def wohler_exponents(channels: Sequence[str]) -> np.ndarray:

@@ -138,7 +138,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
                 alerts.append(replace(alert, message=prefix + alert.message, remedy=remedy))
 
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
-    alerts.sort(key=lambda alert: alert.code not in ("margin", "tower_resonance", "anchor_load"))
+    alerts.sort(key=lambda alert: alert.code not in ("margin", "anchor_load"))
     return by_severity(alerts)
 
 

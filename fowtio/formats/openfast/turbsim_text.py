@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from math import log, radians
+from math import log, radians, sqrt
 from pathlib import Path
 from typing import NamedTuple
 
@@ -31,6 +31,8 @@ class NominalWind(NamedTuple):
         Mean and longitudinal σ [m/s] at TurbSim's hub height [m], which need not be the turbine's.
     shear, heading : float
         Power-law exponent at the hub, and direction counter-clockwise from +x [rad].
+    spacing : float
+        Side of a square with the area of one cell of the grid [m].
     """
 
     path: Path
@@ -40,6 +42,7 @@ class NominalWind(NamedTuple):
     height: float
     shear: float
     heading: float
+    spacing: float
 
     def speed_at(self, height: float) -> float:
         """Return the mean wind speed [m/s] at a height [m]."""
@@ -83,7 +86,12 @@ def _of_summary(path: Path) -> NominalWind:
     )
     shear = value("the shear exponent", "power law exponent[^=\n]*= *{}")
     heading = radians(value("the flow angle", " {} +Horizontal flow angle"))
-    return NominalWind(path, True, speed, std, height, shear, heading)
+    extents = [value(f"the grid {name}", f" {{}} +Grid {name}") for name in ("width", "height")]
+    counts = [
+        value("the number of grid points", f" {{}} +{name} grid-point matrix dimension")
+        for name in ("Horizontal", "Vertical")
+    ]
+    return NominalWind(path, True, speed, std, height, shear, heading, _spacing(extents, counts))
 
 
 def _of_input(source: InputFile) -> NominalWind:
@@ -108,7 +116,15 @@ def _of_input(source: InputFile) -> NominalWind:
         else:
             std = _std_of_class(source, model, wind_class, speed)
     heading = radians(source.number("HFlowAng", 0.0))
-    return NominalWind(source.path, False, speed, std, height, shear, heading)
+    extents = [source.positive(name) for name in ("GridWidth", "GridHeight")]
+    spacing = _spacing(extents, [source.positive(name) for name in ("NumGrid_Y", "NumGrid_Z")])
+    return NominalWind(source.path, False, speed, std, height, shear, heading, spacing)
+
+
+def _spacing(extents: list[float], counts: list[float]) -> float:
+    """Return the geometric mean [m] of the lateral and the vertical spacing of a grid."""
+    cells = max((counts[0] - 1) * (counts[1] - 1), 1.0)
+    return sqrt(abs(extents[0] * extents[1]) / cells)
 
 
 def _profile(source: InputFile, height: float) -> tuple[float, float]:

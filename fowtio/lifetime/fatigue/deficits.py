@@ -43,7 +43,7 @@ class Deficit:
     Attributes
     ----------
     codes : tuple of str
-        The warnings that report it, unless the load case has one of `graver_codes`.
+        The warnings that report it.
     is_omitted : callable, optional
         Whether a model omits the effect in a load case, although `remedy` could add it.
     in_extreme, in_damage : callable
@@ -60,7 +60,6 @@ class Deficit:
 
     name: str
     codes: tuple[str, ...] = ()
-    graver_codes: tuple[str, ...] = ()
     is_omitted: Callable[[Model, LoadCase], bool] | None = None
     remedy: str = ""
     in_extreme: Callable[[str], bool]
@@ -75,7 +74,7 @@ class Deficit:
         """Return the load cases that have this deficit."""
         if self.is_omitted is not None:
             return [case for case in loads.cases if self.is_omitted(loads.model, case)]
-        names = warned(loads, self.codes) - warned(loads, self.graver_codes)
+        names = warned(loads, self.codes)
         return [case for case in loads.cases if case.name in names and case.shutdown is None]
 
 
@@ -148,7 +147,6 @@ DEFICITS = (
     Deficit(
         name="gusts stall the blades",
         codes=("blade_stall",),
-        graver_codes=("edgewise",),
         in_extreme=_is_shaken_by_blades,
         in_damage=_is_shaken_by_blades,
         size="In bursts, the dynamic loads at the tower top can be five times as large.",
@@ -188,14 +186,6 @@ DEFICITS = (
         in_extreme=_is_line,
         in_damage=_is_line,
         size="Snap loads are omitted, and their size is unknown.",
-    ),
-    Deficit(
-        name="tower resonance",
-        codes=("tower_resonance",),
-        in_extreme=_never,
-        in_damage=_is_tower,
-        size="The DELs can be a third too low.",
-        del_factor=1.5,
     ),
     Deficit(
         name="large motions",

@@ -53,8 +53,7 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
         # `states` are the names of the alert's load cases. Any that is not minor counts as 1.
         share = sum(minor_damage_shares.get(name, 1.0) for name in alert.states)
         is_minor = alert.severity == WARNING and alert.states and share < 0.1
-        of_openfast = alert.code == "minimum_pitch"  # a rounding in ROSCO when OpenFAST runs it
-        alerts.append(replace(alert, severity=INFO) if is_minor or of_openfast else alert)
+        alerts.append(replace(alert, severity=INFO) if is_minor else alert)
     return tuple(alerts)
 
 

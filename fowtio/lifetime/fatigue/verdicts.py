@@ -148,9 +148,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
 
 def _lower_bound(bounds: Iterable[LowerBounds], subject: str = LOWER_BOUND) -> str:
     """Return the doubt of a value that some deficits can make too low; empty without any."""
-    deficits = [bound.deficit for bound in bounds]
-    codes = {code for deficit in deficits for code in deficit.codes}
-    names = ", ".join(d.name for d in deficits if codes.isdisjoint(d.graver_codes))
+    names = ", ".join(bound.deficit.name for bound in bounds)
     return names and f"{subject}: {names}"
 
 

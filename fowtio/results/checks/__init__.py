@@ -86,17 +86,22 @@ def model_alerts(
 
 def table_alerts(model: Model, cases: Sequence[LoadCase]) -> list[Alert]:
     """Return the `model_alerts` about the model and the names of all load cases."""
-    return _merged([*_alerts_of_model_alone(model), *run_checks("cases", (model, cases), ())])
+    of_floater, of_rotor = _alerts_of_model_alone(model)
+    # Without air loads a rotor is only a mass, which basin models lump or replace by a dummy.
+    has_rotor_data = model.aerodynamics or model.turbines or model.thrust_table
+    if not (has_rotor_data and any(case.wind_speed for case in cases)):
+        of_rotor = tuple(replace(alert, severity=INFO) for alert in of_rotor)
+    return _merged([*of_floater, *of_rotor, *run_checks("cases", (model, cases), ())])
 
 
 @shared_results(4)
-def _alerts_of_model_alone(model: Model) -> tuple[Alert, ...]:
-    """Run the checks that need no load case. A model cannot change, so once is enough."""
+def _alerts_of_model_alone(model: Model) -> tuple[tuple[Alert, ...], tuple[Alert, ...]]:
+    """Run the checks of floater and rotor that need no load case, once for each model."""
     alerts = run_checks("input", (model,), ())
     source = source_of(model)
     if source and source.hydrodyn:
         alerts += run_checks("hydrodyn", (model, source.hydrodyn), ())
-    return tuple(alerts)
+    return tuple(alerts), tuple(run_checks("rotor", (model,), ()))
 
 
 def point_alerts(

@@ -18,7 +18,7 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent
 from fowtio.results.checks.hull import basin_scale
-from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.registry import Finding, Inaccuracy, check
 from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import wave_headings
@@ -137,11 +137,12 @@ def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """
     error = np.degrees(point.operation.yaw_error)
     if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:
-        yield (
+        text = (
             f"The yaw error is {error:g}° (YawError, or PropagationDir and NacYaw or YawNeut of a "
             "deck). The controller is simulated with an aligned rotor in a wind that gives the "
             "same mean torque, so the variation of the power can be wrong by more than 5 %."
         )
+        yield Inaccuracy(WARNING, text, channels=["GenPwr"])
 
 
 @check("case", "current", "Add members with drag coefficients to the hull.")
@@ -358,7 +359,7 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
         yield f"The turbulence of {case.name!r} is {100 * intensity:.2g} %{hint}."
 
 
-@check("input", "operation", "Check the rotor table and the values beside it.")
+@check("rotor", "operation", "Check the rotor table and the values beside it.")
 def _operation(model: Model) -> Iterator[Finding]:
     """Report an implausible fine pitch, rated power, rotor speed or rotor table.
 
@@ -382,8 +383,9 @@ def _operation(model: Model) -> Iterator[Finding]:
             f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {power_density:.3g} W per"
             " square metre of swept area."
         )
-    if not 40 < rating.rated_speed * radius / velocity_scale < 130:
-        yield f"The rated tip speed is {rating.rated_speed * radius:.3g} m/s."
+    tip_speed = rating.rated_speed * radius
+    if np.isfinite(tip_speed) and not 40 < tip_speed / velocity_scale < 130:
+        yield f"The rated tip speed is {tip_speed:.3g} m/s."
     if rating.minimum_speed > rating.rated_speed:
         yield "The minimum rotor speed is above the rated speed."
     for turbine in model.turbines:
@@ -391,7 +393,7 @@ def _operation(model: Model) -> Iterator[Finding]:
             yield from _rotor_table(turbine.table)
 
 
-@check("input", "operation", "Add generator_azimuth to the degrees of freedom.")
+@check("rotor", "operation", "Add generator_azimuth to the degrees of freedom.")
 def _open_speed_loop(model: Model) -> Iterator[Finding]:
     """Report settings of the speed loop that are given although the rotor speed is fixed."""
     if not isinstance(model.controller, RotorSchedule):

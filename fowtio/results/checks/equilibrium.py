@@ -10,14 +10,15 @@ from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.report.quantities import dof_label
-from fowtio.results.checks.hull import basin_scale, draft
+from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.conventions import PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.equilibrium import static_terms
 from model.dynamics.modes import leading_dof
 from model.mooring.network import at_water_level
 from model.mooring.quasi_static import QuasiStaticMooring
+from model.system.limit_cycle import limit_amplitude
 from model.turbine.control.response import THRUST
 from model.turbine.structure.kinematics import ROTOR_DOFS
 from model.turbine.structure.tower import TOWER_MODES
@@ -151,7 +152,9 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     for name, omega in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
         low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
-        if not low < 2 * np.pi / omega < high:
+        if name in _PERIODS and not omega > 0:
+            yield f"No stiffness restores {dof_label(name).lower()} ({where})."
+        elif name in _PERIODS and not low < 2 * np.pi / omega < high:
             yield (
                 f"The natural period in {dof_label(name).lower()} is {2 * np.pi / omega:.3g} s; "
                 f"floating turbines have {low:.3g} to {high:.3g} s ({where})."
@@ -178,7 +181,7 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             continue
         k = modes.names.index(name)
         ours = 2 * np.pi / modes.frequency[k]
-        if abs(ours / period - 1) <= 0.1:
+        if not np.isfinite(ours) or abs(ours / period - 1) <= 0.1:
             continue
         # The publication may be a linearisation without radiation memory, so the period with the
         # added mass at infinite frequency is accepted too.
@@ -195,7 +198,7 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report modes of platform and tower whose damping without drag is negative or very high.
 
-    Drag can make up for a small negative damping; each load case is checked again.
+    A motion that drag bounds at a small amplitude is a note; each load case is checked again.
 
     Near rated wind speed, usual controllers give surge a negative damping. Drag limits that motion
     in any sea, and the results agree with OpenFAST. A negative damping of platform pitch is a fault
@@ -206,6 +209,8 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         if ratio < -0.001 and not is_rotor_mode(name):
             severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.01 else INFO
+            if small_limit_cycle(point, name) is not None:
+                severity = INFO
             cause = f"{dof_label(name)} is unstable"
             # If the wind explains the instability, the message says how.
             if name == "roll" and point.wind_speed > 0:
@@ -223,6 +228,13 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             yield WARNING, text, "Check AddBLin in HydroDyn's file, linearisation and rotor table."
 
 
+def small_limit_cycle(point: OperatingPoint, mode: str) -> float | None:
+    """Return the amplitude [m, rad] to which drag limits an unstable mode; None if it is large."""
+    amplitude = limit_amplitude(point.system, point.modes, point.modes.names.index(mode))
+    small = np.radians(2) if dof_unit(mode) == "rad" else 0.1 * cube_side(point.system.hydro)
+    return amplitude if amplitude < small else None
+
+
 def is_rotor_mode(name: str) -> bool:
     """Return whether a mode belongs to blades, drivetrain or yaw bearing, which no drag damps."""
     return leading_dof(name) in ROTOR_DOFS
@@ -234,32 +246,6 @@ def stall_drives(point: OperatingPoint, mode: str) -> bool:
     Without a controller, its energy comes from blades whose lift falls with the angle of attack.
     """
     return point.system.linear_turbine.stalls and leading_dof(mode) in (*TOWER_MODES, *ROTOR_DOFS)
-
-
-@check("point", "edgewise", "Simulate the load case, with unsteady aerofoils.")
-def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Report an unstable rotor mode, or else a blade with negative damping at some azimuth.
-
-    The modes of a rotor that is not locked are averages, so each azimuth is checked as well.
-    """
-    modes = point.modes
-    turbine = point.system.linear_turbine
-    where = point.label.lower()
-    ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
-    if ratios.min(initial=0.0) < -1e-4:
-        yield (
-            f"The mode '{dof_label(modes.names[ratios.argmin()])}' is unstable: its damping is "
-            f"{100 * ratios.min():.2g} % of critical ({where}). The loads omit this instability."
-        )
-    elif blade := turbine.least_damped_blade:
-        azimuth_rad, ratio = blade
-        azimuth = np.degrees(azimuth_rad)
-        if ratio < 0:
-            yield (
-                f"A blade at an azimuth of {azimuth:.0f}° vibrates in stalled flow: its damping is "
-                f"{100 * ratio:.2g} % of critical ({where}). The loads omit this instability, so "
-                "those of the blade and the yaw bearing can be several times the stated ones."
-            )
 
 
 def _thrust_drives(point: OperatingPoint, omega: float) -> bool:

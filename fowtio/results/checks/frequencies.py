@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO
+from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT
 from fowtio.analysis.analyse import added_damping
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
 from fowtio.analysis.load_case import LoadCase
@@ -15,8 +15,10 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import compared_channels
 from fowtio.results.checks.hull import basin_scale
-from fowtio.results.checks.registry import Finding, check
-from fowtio.results.checks.results import DAMPING_MARGIN
+from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.results.checks.results import DAMPING_MARGIN, has_drag
+from model.catalogue import design_channels
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.frequencies import integration_weights
@@ -25,7 +27,7 @@ from model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
-_SENSITIVE = 0.15  # change of σ; it counts twice for parked and idling rotors, whose blades stall
+_SENSITIVE = 0.15  # change of σ
 _HIGHEST = 1000.0  # Hz, above the modes of any basin model
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
 
@@ -73,12 +75,13 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     omitted = spectra[:, [0, -1]] @ tail_widths.clip(0.0)
     fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
     if fraction.max() > ALERT_TOLERANCE:
-        yield (
+        yield Inaccuracy(
             # This estimated effect sets the severity. σ changes by half of it, and the DEL by more.
             fraction.max(),
             f"An estimated {100 * fraction.max():.0f} % of the variance of "
             f"{outputs.names[fraction.argmax()]} in {item.case.name!r} lies outside the frequency "
             f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz.",
+            channels=[outputs.names[fraction.argmax()]],
         )
 
 
@@ -111,8 +114,49 @@ def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
     return spectra * relevant[:, None]
 
 
-@check("loads", "undamped", "Add damping to this motion: AxCd, AddBLin or AddBQuad.")
-def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+@check("loads", "undamped", "Add damping to this motion: Cd, AxCd, AddBLin or AddBQuad.")
+def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report each channel with an undamped resonance once, by the most specific test."""
+    reported: set[str] = set()
+    for test in (_finite_duration, _stationary, _without_drag):
+        for finding in test(model, item):
+            if not reported.issuperset(finding.channels):
+                yield finding
+            if isinstance(finding.rank, str) or finding.rank > WARNING_EFFECT:
+                reported.update(finding.channels)
+
+
+def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
+    """Report large platform motions that a resonance dominates because there is no drag.
+
+    Without drag a resonance has radiation damping alone, which is near zero for slow motions.
+    """
+    if has_drag(item.point) and model.options.drag_model != "none":
+        return
+    modes, omega = item.point.modes, item.response.excitation.omega
+    ringing = {}
+    for name, natural, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        is_light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
+        if name not in PLATFORM_DOFS or not is_light:
+            continue
+        channel, _ = MOTION_CHANNELS[name]
+        k = item.statistics.index(channel)
+        # The resonance dominates if half the variance lies within about 20 % of its frequency.
+        peak_spectrum = np.where(np.abs(np.log(omega / natural)) < 0.2, item.spectra[:, k], 0)
+        is_translation = name in PLATFORM_DOFS[:3]
+        std_limit = 0.5 * basin_scale(model) if is_translation else np.radians(1)
+        is_large = item.statistics.std[k] > std_limit
+        if is_large and moments(peak_spectrum, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
+            ringing[channel] = f"{name} ({100 * ratio:.2g} %)"
+    if ringing:
+        text = (
+            "There is no drag, and an almost undamped resonance dominates"
+            f" {', '.join(ringing.values())} in {item.case.name!r}."
+        )
+        yield Inaccuracy(WARNING, text, channels=list(ringing))
+
+
+def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
     """Report a resonance that is too narrow to become stationary within one sea state.
 
     A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max.
@@ -133,16 +177,16 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     worst = fraction.argmax()
     if fraction[worst] > 0.1:
         channel = item.point.outputs.names[worst]
-        yield (
-            fraction[worst],  # the estimated effect, which sets the severity
+        yield Inaccuracy(
+            fraction[worst],
             f"An almost undamped resonance at {peak_omega[worst] / 2 / np.pi:.3g} Hz causes "
             f"{100 * fraction[worst]:.0f} % of the variance of {channel} in "
             f"{item.case.name!r}. It builds up for longer than a sea state lasts.",
+            channels=[channel],
         )
 
 
-@check("loads", "undamped", "Add damping to this motion: AddBLin or AddBQuad.")
-def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
     """Report an undamped resonance that holds a noticeable part of the variance of its motion.
 
     The model adds damping to such a motion, which represents the finite duration of a sea state.
@@ -158,23 +202,25 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         # A resonance with the half-width 1 / duration has the variance π S_max / duration.
         share = np.pi / duration * spectrum.max() / moments(spectrum, omega, 0)
         if share > ALERT_TOLERANCE:
-            yield (
-                share,  # the estimated effect, which sets the severity
+            yield Inaccuracy(
+                share,
                 f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
                 f" time. The result is the mean over the first {duration / 3600:.2g} h.",
+                channels=[channel],
             )
 
 
 @check("loads", "light_damping", "Simulate the load case with several seeds.")
 def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report the resonance at which slightly more damping would reduce a σ most.
+    """Report the resonance at which slightly more damping would reduce σ of a design channel most.
 
     The variance of a resonance is inversely proportional to its damping ratio ζ, so another Δζ
     removes the fraction Δζ / (ζ + Δζ) of it.
     """
     modes = item.point.modes
     omega = item.omega
-    spectra = _relevant_spectra(item)  # (channels, frequencies)
+    names = item.point.outputs.names
+    spectra = _relevant_spectra(item) * np.isin(names, design_channels(names))[:, None]
     variance = np.maximum(moments(spectra, omega, 0), 1e-300)
 
     sensitivities = []
@@ -189,17 +235,16 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         removed = peak_variance / variance * DAMPING_MARGIN / (ratios + DAMPING_MARGIN)
         std_changes = 1 - np.sqrt(1 - removed)
         k = std_changes.argmax()
-        sensitivities.append((std_changes[k], item.point.outputs.names[k], natural, ratios[k]))
+        sensitivities.append((std_changes[k], names[k], natural, ratios[k]))
 
     change, name, natural, ratio = max(sensitivities, default=(0.0, "", 0.0, 0.0))
-    # The effect counts double for a rotor that is parked or idles in wind, with stalled blades.
-    effect = 2 * change if item.point.system.linear_turbine.stalls else change
-    if effect > _SENSITIVE:
-        yield (
-            effect,
+    if change > _SENSITIVE:
+        yield Inaccuracy(
+            change,
             f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
             f"of critical in {item.case.name!r}. Another {100 * DAMPING_MARGIN:g} % would reduce σ "
             f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately.",
+            channels=[name],
         )
 
 
@@ -209,16 +254,17 @@ def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
     A channel that rarely leaves a limit of the controller has few events in the records.
 
-    The σ of an almost constant channel, such as the torque above rated wind, is negligible.
+    The σ of an almost constant channel, such as the power above rated wind, is negligible.
     """
     if item.rotor is not None and (error := item.rotor.std_error.max()) > ALERT_TOLERANCE / 2:
         channel = ROTOR_CHANNELS[item.rotor.std_error.argmax()]
         k = item.statistics.index(channel)
-        yield (
-            # This is the estimated effect, from which the severity follows, or the severity itself.
-            error if item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k]) else INFO,
+        varies = item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k])
+        yield Inaccuracy(
+            error if varies and design_channels([channel]) else INFO,
             f"The standard deviation of {channel} in {item.case.name!r} has a standard error of "
             f"{100 * error:.2g} % with {len(item.rotor.signals.probability)} wind records.",
+            channels=[channel],
         )
 
 

@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.morison import reversed_tapers
-from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.registry import Finding, Inaccuracy, check
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import undiffracted_strips
 from model.conventions import PLATFORM_DOFS
@@ -24,6 +24,7 @@ from model.hydro.morison import diffraction_coefficient
 from model.hydro.radiation import radiation_consistency
 from model.hydro.strip.shape import buoyancy
 from model.loads.channels import channel_response, spectra_by_cause
+from model.loads.fatigue import single_moment_del, wohler_exponents
 from model.loads.resultants import BASE_MOMENT, COMPONENTS
 
 _UNUSABLE_DEPTH = 0.25  # relative error of the wave numbers
@@ -383,19 +384,21 @@ def _thick_columns(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     radii = np.asarray(strips.column_radius)
     radius = radii.max(where=-strips.position[:, 2] < radii, initial=0.0)
     k = wavenumber(item.omega, model.depth, model.hydro.gravity)
-    lost = 1 - (diffraction_coefficient(k * radius) / 2) ** 2
+    kept = (diffraction_coefficient(k * radius) / 2) ** 2
     channels = channel_response(item.point.outputs.select(names), item.response)
     of_waves, of_wind = spectra_by_cause(channels, item.response)
-    weights = np.gradient(item.omega) * np.sqrt(item.omega)
-    stated = weights @ (of_waves + of_wind)
-    diffracted = stated - (weights * lost) @ of_waves
-    excess = np.sqrt(stated.max() / max(diffracted.max(), 1e-300)) - 1
+    stated, diffracted = (
+        single_moment_del((waves + of_wind).T, item.omega, wohler_exponents(names)).max()
+        for waves in (of_waves, kept[:, None] * of_waves)
+    )
+    excess = stated / max(diffracted, 1e-300) - 1
     if excess > WARNING_EFFECT:
-        yield (
+        yield Inaccuracy(
             float(excess),
             f"Morison's equation omits the diffraction of short waves by columns of"
             f" {2 * radius:.3g} m. In {item.case.name!r}, the DEL of the tower-base moment is"
             f" therefore about {100 * excess:.0f} % too high.",
+            channels=names,
         )
 
 

@@ -14,7 +14,8 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
 from fowtio.report.quantities import compared_channels
-from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from model.catalogue import design_channels
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.environment.sea import moments, wave_spectrum
@@ -22,7 +23,8 @@ from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at, extrapolation_error
 from model.hydro.qtf import QTF
 from model.hydro.scales import largest_of_kind
-from model.loads.channels import ROTOR_CHANNELS
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from model.loads.resultants import COMPONENTS, OFFSET
 
 _EXTEND = "Compute the coefficients for these frequencies too."
 _EXTEND_QTF = "Extend the file, and check that its first columns are periods in seconds."
@@ -50,7 +52,7 @@ def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Find
 
 @check("loads", "data_range", _EXTEND)
 def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report the channel whose DEL depends most on the excitation outside the hydrodynamic data.
+    """Report the design channel whose DEL depends most on the excitation outside the data.
 
     A resonance can make that response large even if those waves have little energy. The DEL of a
     narrow band is proportional to σ ν^(1/m), with the rate ν = √(m₂ / m₀) of its cycles and the
@@ -64,7 +66,8 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
         return
     known = item.statistics.select(outputs.names)
     compared = compared_channels(outputs.names, outputs.units, known.std)
-    channels = [k for k in compared if outputs.names[k] not in ROTOR_CHANNELS]
+    wanted = set(design_channels(outputs.names)) - set(ROTOR_CHANNELS)
+    channels = [k for k in compared if outputs.names[k] in wanted]
     gain = np.abs(item.channels.to_wave[:, :, channels]) ** 2
     extrapolated = np.einsum("hn,hnc->cn", waves, gain)
     total = moments(item.spectra[:, channels].T, omega, (0, 2))
@@ -79,12 +82,14 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
     change = change_without(extrapolated * (1 - (1 - _excitation_error(model, item)) ** 2))
     if change.max() > ALERT_TOLERANCE:
         gap = f", with a gap near {np.median(omega[in_gap]):.2g} rad/s" if in_gap.any() else ""
-        yield (
+        name = outputs.names[channels[change.argmax()]]
+        yield Inaccuracy(
             change.max(),
             f"The hydrodynamic coefficients reach from {hydro.omega[0]:.3g} to"
             f" {hydro.omega[-1]:.3g} rad/s{gap}. The excitation of other frequencies is estimated,"
-            f" so the DEL of {outputs.names[channels[change.argmax()]]} in {item.case.name!r} is"
-            f" uncertain by about {100 * change.max():.0f} %.",
+            f" so the DEL of {name} in {item.case.name!r} is uncertain by about"
+            f" {100 * change.max():.0f} %.",
+            channels=[name],
         )
 
 
@@ -166,11 +171,12 @@ def _drift_covers_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]
     )
     effect = offset / (np.linalg.norm([known.mean, known.std]) + offset)
     if effect > ALERT_TOLERANCE:
-        yield (
+        yield Inaccuracy(
             effect,
             f"The second-order forces reach from {drift.omega[0]:.3g} to {drift.omega[-1]:.3g}"
             f" rad/s, and other waves cause no drift. In {item.case.name!r}, the mean offset lacks"
             f" an estimated {offset:.2g} m, and the slow drift is too small.",
+            channels=COMPONENTS[OFFSET],
         )
 
 
@@ -243,11 +249,12 @@ def _missing_pairs(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             if pairs @ np.diagonal(filled, steps) > _NOTICEABLE * pairs.sum():
                 affected.append(name)
     if affected:
-        yield (
+        yield Inaccuracy(
             WARNING if {"heave", "roll", "pitch"}.intersection(affected) else INFO,
             "The second-order file lacks pairs of periods that excite the resonances in"
             f" {', '.join(affected)}. Newman's approximation replaces them, which suits surge, sway"
             " and yaw, but can underestimate the slow motions in heave, roll and pitch greatly.",
+            channels=[MOTION_CHANNELS[dof][0] for dof in affected],
         )
 
 

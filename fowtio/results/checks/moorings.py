@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING_EFFECT
+from fowtio.alerts import INFO, WARNING, WARNING_EFFECT
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
-from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.registry import Finding, Inaccuracy, check
 from model.loads.line_tension import shape_effects
 from model.mooring.lumped_mass import can_be_integrated
 from model.mooring.spans import omitted_tension, solve_spans
@@ -20,6 +20,7 @@ from model.mooring.system import (
     MooringSystem,
     line_profiles,
     mooring_state,
+    tension_names,
     uplift_angles,
 )
 from model.sizing.damage import power_cables
@@ -49,6 +50,22 @@ def _in_equilibrium(
     return at_point
 
 
+def _is_of_springs(mooring: MooringSystem) -> bool:
+    """Return whether all lines are almost horizontal and weightless, and far above the seabed.
+
+    Such springs stand for the moorings in a wave basin. Their material and the depth do not matter.
+    """
+    if np.any(mooring.position[mooring.points["fixed"], 2] < -0.5 * mooring.depth):
+        return False
+    try:
+        state = mooring_state(mooring, np.zeros(6))
+    except ValueError:  # the mean position reports it
+        return False
+    is_light = np.abs(mooring.weight_per_length) * mooring.length < 0.05 * state.fairlead_tension
+    is_horizontal = state.fairlead_horizontal > np.cos(np.radians(10)) * state.fairlead_tension
+    return bool(np.all(is_light & is_horizontal))
+
+
 @check("input", "anchors", "Check WtrDpth and column Z of the anchors.")
 @_if_moored
 def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
@@ -57,7 +74,9 @@ def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     # `basin_scale` is 1 at full scale, and the length scale of a basin model otherwise.
     limit = max(basin_scale(model), 0.01 * mooring.depth)
     raised = [k for k in mooring.points["fixed"] if height[k] > limit]
-    if raised:
+    if raised and _is_of_springs(mooring):
+        yield INFO, "The moorings are horizontal springs above the seabed, as in a wave basin.", ""
+    elif raised:
         first, *others = raised
         names = mooring.point_names
         also = f"; also above it: {_listed(names, others)}" if others else ""
@@ -158,6 +177,8 @@ def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     The density and the ratio of EA to mass per length depend on the material only, which lies
     between fibre rope and steel. The lower limit of the ratio is Froude-scaled for a basin model.
     """
+    if _is_of_springs(mooring):
+        return
     mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
     area = np.pi / 4 * mooring.diameter**2
     friction = mooring.seabed_friction
@@ -182,11 +203,14 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     """Report lines that are overstretched, slack, or lifted at the anchor in the equilibrium.
 
     Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %. Drag anchors are laid for
-    little or no uplift. `where` is the label of the operating point.
+    little or no uplift, which concerns the design and not the accuracy. `where` is the label of the
+    operating point.
     """
     strain, beyond_table = _fairlead_strain(mooring, state)
     fibre = mooring.mass_per_length < _FIBRE_DENSITY * np.pi / 4 * mooring.diameter**2
     stretched = strain > np.where(fibre, 0.1, 0.02)
+    if stretched.any() and _is_of_springs(mooring):
+        stretched[:] = False
 
     # Unlike a tendon, a catenary owes much of its tension to its weight.
     weight = mooring.weight_per_length * mooring.length
@@ -194,16 +218,16 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
     uplift = np.where(is_catenary, _anchor_uplift(mooring, state, fibre), 0.0)
 
-    for bad, text in (
-        (stretched, f"stretched by {100 * (strain * stretched).max():.1f} %"),
-        (beyond_table, "beyond the tension-strain table, whose last slope is continued"),
-        (slack & is_catenary, "slack, with almost no horizontal tension"),
-        (uplift > 10, f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
+    for bad, severity, text in (
+        (stretched, WARNING, f"stretched by {100 * (strain * stretched).max():.1f} %"),
+        (beyond_table, WARNING, "beyond the tension-strain table, whose last slope is continued"),
+        (slack & is_catenary, WARNING, "slack, with almost no horizontal tension"),
+        (uplift > 10, INFO, f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
     ):
         if np.any(bad):
             names = _listed(mooring.line_names, np.flatnonzero(bad))
             subject = f"Line {names} is" if np.sum(bad) == 1 else f"Lines {names} are"
-            yield f"{subject} {text} ({where})."
+            yield severity, f"{subject} {text} ({where})."
 
 
 def _fairlead_strain(mooring: MooringSystem, state: MooringState) -> tuple[np.ndarray, np.ndarray]:
@@ -335,11 +359,13 @@ def _shape_findings(item: LoadCaseResult, *, integrated: bool) -> Iterator[Findi
     effects = shape_effects(mooring, item.mooring, item.response) * is_wanted
     lines, _ = mooring.legs[effects.argmax()]
     if effects.max() > WARNING_EFFECT:
-        yield (
+        fairleads = tension_names(len(mooring.line_names))
+        yield Inaccuracy(
             effects.max(),
             f"The shape of line {_listed(mooring.line_names, lines)} changes much in"
             f" {item.case.name!r}, as it does in shallow water. The DEL of its tension can be a"
             " fifth too low.",
+            channels=[fairleads[k] for k in lines],
         )
 
 
@@ -366,10 +392,7 @@ def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 @check(
-    "input",
-    "cable_limits",
-    "Give the cable an EI in a MoorDyn file, with dynamic lines.",
-    severity=INFO,
+    "input", "options", "Give the cable an EI in a MoorDyn file, with dynamic lines.", severity=INFO
 )
 def _unused_limits(model: Model) -> Iterator[Finding]:
     given = model.options.cable_tension or model.options.cable_radius

@@ -8,14 +8,27 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert, severity_of
 
-Finding = str | tuple[str | float, str] | tuple[str | float, str, str]
-"""A sentence, or a rank and a sentence, or these and a remedy of its own.
+
+class Inaccuracy(NamedTuple):
+    """A finding that a limit of the model can make some `channels` wrong.
+
+    Without a `remedy`, that of the check applies.
+    """
+
+    rank: str | float
+    text: str
+    remedy: str | None = None
+    channels: Sequence[str] = ()
+
+
+Finding = str | tuple[str | float, str] | tuple[str | float, str, str] | Inaccuracy
+"""A sentence, or the first fields of an `Inaccuracy`.
 
 The rank is a severity, or the estimated `Alert.effect`, from which the severity follows.
 """
@@ -41,6 +54,7 @@ class PlausibilityCheck:
 
 CHECKS: dict[str, list[PlausibilityCheck]] = {  # by subject, with the arguments of its checks
     "input": [],  # model
+    "rotor": [],  # model; only notes unless a load case has wind
     "hydrodyn": [],  # model, the HydroDyn file that it was read from
     "site": [],  # model, site
     "settings": [],  # settings, operating points
@@ -80,19 +94,18 @@ def run_checks(
             continue
         with np.errstate(all="ignore"):
             for finding in registered.find(*arguments):
-                # A finding is text, (rank, text) or (rank, text, remedy); the check supplies what
-                # is missing. The rank is a severity, or a number: the estimated effect.
                 parts = (registered.severity, finding) if isinstance(finding, str) else finding
-                rank, text, remedy = (*parts, registered.remedy)[:3]
+                rank, text, remedy, channels = Inaccuracy(*parts)
                 effect = None if isinstance(rank, str) else float(rank)
                 alerts.append(
                     Alert(
                         severity=str(rank) if effect is None else severity_of(effect),
                         code=registered.code,
                         message=text,
-                        remedy=remedy,
+                        remedy=registered.remedy if remedy is None else remedy,
                         states=tuple(cases),
                         effect=effect,
+                        channels=tuple(channels),
                     )
                 )
     return alerts

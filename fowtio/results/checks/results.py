@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import compress
 
 import numpy as np
 
@@ -11,15 +12,19 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import dof_label, tension_channels
-from fowtio.results.checks.equilibrium import STALL_REMEDY, is_rotor_mode, stall_drives
+from fowtio.results.checks.equilibrium import (
+    STALL_REMEDY,
+    is_rotor_mode,
+    small_limit_cycle,
+    stall_drives,
+)
 from fowtio.results.checks.hull import basin_scale, cube_side, draft
-from fowtio.results.checks.registry import Finding, check
+from fowtio.results.checks.registry import Finding, Inaccuracy, check
 from fowtio.study.building.source import source_of
-from model.catalogue import Location, located_at
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.environment.sea import moments
+from model.catalogue import Location, design_channels, located_at
+from model.conventions import dof_unit
 from model.hydro.drag.forces import MorisonDrag
-from model.loads.channels import MOTION_CHANNELS, channel_transfer
+from model.loads.channels import channel_transfer
 from model.loads.extremes import (
     exceedance,
     gaussian_amplitude,
@@ -28,12 +33,12 @@ from model.loads.extremes import (
     upcrossing_rate,
 )
 from model.loads.fatigue import stress_moments
-from model.loads.resultants import HEEL, OFFSET
+from model.loads.resultants import COMPONENTS, HEEL, OFFSET
 from model.loads.sections import relative_elevation
 from model.loads.statistics import Statistics
 from model.mooring.system import mooring_state, tension_names
 from model.system.closed_loop import PASS_TOLERANCE
-from model.system.limit_cycle import drag_damping_ratio, limit_amplitude
+from model.system.limit_cycle import drag_damping_ratio
 from model.system.response import Response
 
 DAMPING_MARGIN = 0.003
@@ -53,13 +58,14 @@ _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to 
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report modes that are unstable even with the drag of the load case.
 
-    Drag limits an unstable motion; a small limit cycle is negligible in waves.
+    Drag limits an unstable motion; a small limit cycle is negligible in waves. A mode that hardly
+    grows within the duration of the load case leaves the other statistics valid too.
     """
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         if is_rotor_mode(name):  # reported for the operating point
             continue
         remedy = _more_damping(item.point, name)
-        if (amplitude := _small_limit_cycle(item.point, name)) is not None:
+        if (amplitude := small_limit_cycle(item.point, name)) is not None:
             is_rotation = dof_unit(name) == "rad"
             size = f"{np.degrees(amplitude):.2g}°" if is_rotation else f"{amplitude:.2g} m"
             text = f"{text} Drag limits its amplitude to {size}."
@@ -67,15 +73,20 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
                 yield INFO, text, "This is within the accuracy of the aerodynamic damping."
             else:
                 yield WARNING, text, remedy
+        elif (growth := _growth(item, name, ratio)) < 1:
+            duration = item.settings.duration
+            slowly = f"A disturbance grows by {100 * np.expm1(growth):.2g} % in {duration:g} s."
+            yield WARNING, f"{text} {slowly}", remedy
         else:
             yield ERROR, text, remedy
 
 
-def _small_limit_cycle(point: OperatingPoint, mode: str) -> float | None:
-    """Return the amplitude [m, rad] to which drag limits an unstable mode; None if it is large."""
-    amplitude = limit_amplitude(point.system, point.modes, point.modes.names.index(mode))
-    small = np.radians(2) if dof_unit(mode) == "rad" else 0.1 * cube_side(point.system.hydro)
-    return amplitude if amplitude < small else None
+def _growth(item: LoadCaseResult, mode: str, ratio: float) -> float:
+    """Return the logarithm of the factor by which an unstable mode grows within the duration."""
+    modes = item.point.modes
+    omega = modes.frequency[modes.names.index(mode)]
+    # A divergence has no frequency that would tell its rate.
+    return -ratio * omega * item.settings.duration if ratio > -DAMPING_MARGIN else np.inf
 
 
 def _more_damping(point: OperatingPoint, mode: str) -> str:
@@ -105,7 +116,7 @@ def _more_damping(point: OperatingPoint, mode: str) -> str:
 
 def require_stable(point: OperatingPoint, response: Response, case_name: str) -> None:
     """Raise CheckError if a mode has negative damping, unless quadratic drag keeps it small."""
-    drag_acts = MorisonDrag.name in response.forces
+    drag_acts = np.any(response.drag_damping) or MorisonDrag.name in response.forces
     require_plausible(
         Alert(
             severity=ERROR,
@@ -115,7 +126,7 @@ def require_stable(point: OperatingPoint, response: Response, case_name: str) ->
             states=(case_name,),
         )
         for name, _, text in _unstable_modes(point, response, case_name)
-        if is_rotor_mode(name) or not drag_acts or _small_limit_cycle(point, name) is None
+        if is_rotor_mode(name) or not drag_acts or small_limit_cycle(point, name) is None
     )
 
 
@@ -134,14 +145,15 @@ def _unstable_modes(
     if np.all(ratios[doubtful] + _CERTAIN_DRAG * np.array(drag_ratios) > 0):
         return
     modes = point.modes_with_drag(response)
-    drag = "drag included" if _has_drag(point) else "and the hull has no drag"
+    drag = "drag included" if has_drag(point) else "and the hull has no drag"
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -1e-4:
             text = f"{dof_label(name)} is unstable in {case_name!r}"
             yield (name, ratio, f"{text}: its damping is {100 * ratio:.2g} % of critical, {drag}.")
 
 
-def _has_drag(point: OperatingPoint) -> bool:
+def has_drag(point: OperatingPoint) -> bool:
+    """Return whether members or AddBQuad give the hull a quadratic drag."""
     return bool(len(point.system.drag) or np.any(point.system.quadratic_damping))
 
 
@@ -194,36 +206,6 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "undamped", "Add drag: members with Cd, or AddBQuad.")
-def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report large platform motions that a resonance dominates because there is no drag.
-
-    Without drag a resonance has radiation damping alone, which is near zero for slow motions.
-    """
-    if _has_drag(item.point) and model.options.drag_model != "none":
-        return
-    modes, omega = item.point.modes, item.response.excitation.omega
-    ringing = []
-    for name, natural, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
-        is_light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
-        if name not in PLATFORM_DOFS or not is_light:
-            continue
-        channel, _ = MOTION_CHANNELS[name]
-        k = item.statistics.index(channel)
-        # The resonance dominates if half the variance lies within about 20 % of its frequency.
-        peak_spectrum = np.where(np.abs(np.log(omega / natural)) < 0.2, item.spectra[:, k], 0)
-        is_translation = name in PLATFORM_DOFS[:3]
-        std_limit = 0.5 * basin_scale(model) if is_translation else np.radians(1)
-        is_large = item.statistics.std[k] > std_limit
-        if is_large and moments(peak_spectrum, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
-            ringing.append(f"{name} ({100 * ratio:.2g} %)")
-    if ringing:
-        yield (
-            f"There is no drag, and an almost undamped resonance dominates {', '.join(ringing)} in"
-            f" {item.case.name!r}."
-        )
-
-
 @check("loads", "large_motion", f"The model is linear. {_SIMULATE}")
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report expected maxima of heel, yaw, offset and heave that are large for a linear model.
@@ -231,15 +213,28 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize.
     """
     largest, case_name = item.largest, item.case.name
-    for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
-        angle = np.degrees(largest.get(channel, 0.0))
-        if angle > LARGE_ANGLE:
-            severity = ERROR if angle > 60 else WARNING
-            yield severity, f"The expected maximum {label} in {case_name!r} is {angle:.0f}°."
+    names = item.statistics.names
+    angles = {
+        "heel": np.degrees(largest.get(HEEL, 0.0)),
+        "yaw": np.degrees(largest.get("PtfmYaw", 0.0)),
+    }
+    if large := [
+        f"{label} of {angle:.0f}°" for label, angle in angles.items() if angle > LARGE_ANGLE
+    ]:
+        yield Inaccuracy(
+            ERROR if max(angles.values()) > 60 else WARNING,
+            f"In {case_name!r}, the floater reaches a {' and a '.join(large)}. The extremes of its"
+            " motions and of all loads can be wrong by tens of per cent.",
+            channels=[*design_channels(names), "PtfmYaw"],
+        )
     depth = model.depth
     if (offset := largest.get(OFFSET, 0.0)) > LARGE_OFFSET * depth:
-        text = f"The expected maximum offset in {case_name!r} is {offset:.0f} m"
-        yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
+        yield Inaccuracy(
+            ERROR if offset > depth else WARNING,
+            f"The expected maximum offset in {case_name!r} is {offset:.0f} m in {depth:g} m of"
+            " water, so the offsets and the tensions are uncertain.",
+            channels=[*COMPONENTS[OFFSET], *located_at(names, Location.FAIRLEAD)],
+        )
     size = max(draft(model), cube_side(model.hydro))
     if (heave := largest.get("PtfmHeave", 0.0)) > size:
         yield (
@@ -362,11 +357,12 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     shortfall = np.where(static > 0, 1 - tensions.maximum / static, 0.0)
     k = shortfall.argmax()
     if shortfall[k] > WARNING_EFFECT:
-        yield (
-            shortfall[k],  # the estimated effect, which sets the severity
+        yield Inaccuracy(
+            shortfall[k],
             f"A line is pulled taut in {item.case.name!r}: at the extreme offset, the static "
             f"tension {tensions.names[k]} is {static[k] / tensions.maximum[k]:.2f} times its "
             f"expected maximum. Maximum and DEL can be {100 * shortfall[k]:.0f} % too low.",
+            channels=list(compress(tensions.names, shortfall > WARNING_EFFECT)),
         )
 
 
@@ -381,11 +377,12 @@ def _rare_offsets(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         return
     fairleads = located_at(item.statistics.names, Location.FAIRLEAD)
     if skewed := [name for name in fairleads if item.statistics[name].skewness > _SKEWED_TENSION]:
-        yield (
+        text = (
             f"In {item.case.name!r}, a few large offsets dominate the DEL of {first_few(skewed)}, "
             "because the moorings stiffen. The DELs of all lines can be a tenth too low, "
             "and that of a single hour can be more than twice as large."
         )
+        yield Inaccuracy(WARNING, text, channels=fairleads)
 
 
 @check("loads", "stiffening", _SIMULATE)
@@ -415,10 +412,13 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
         # The stiffness along the unit vector a is aᵀ K a, with the matrix K of each side.
         low, high = sorted(on_both_sides @ axis @ axis)
         if high > _STIFFENING * low:
-            # The number is the estimated relative error, from which the severity follows.
-            yield (
+            yield Inaccuracy(
                 _STIFFENING_EFFECT * (high / low - 1),
                 f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
                 f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
                 "the standard deviations of offset and tensions may be too large.",
+                channels=[
+                    *COMPONENTS[OFFSET],
+                    *located_at(item.statistics.names, Location.FAIRLEAD),
+                ],
             )

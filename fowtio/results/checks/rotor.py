@@ -10,14 +10,15 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.resonance import controlled_speeds, tower_margin
+from fowtio.analysis.resonance import tower_margin
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.selection import turbine_model, underestimated_channels
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
 from fowtio.report.quantities import dof_label
-from fowtio.results.checks.registry import Finding, check, run_checks
+from fowtio.results.checks.equilibrium import is_rotor_mode
+from fowtio.results.checks.registry import Finding, Inaccuracy, check, run_checks
 from fowtio.study.building.source import source_of
 from fowtio.study.obstacles import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
@@ -25,13 +26,12 @@ from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
-_SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
 _STALLED = 0.05  # of the time; this limit was chosen from the scorecard
-_AT_RATED = 0.95  # of the rated speed; above this mean, the rotor mostly runs at rated speed
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
 _DESIGN_PEAKS = (*_TOWER_MOMENTS, "YawBrMxp", "YawBrMyp", "NcIMUTAxs", "NcIMUTAys")
 _LARGE_CORRECTION = 0.15  # of a peak; about twice the scatter of the maxima of single hours
+_SHAKEN = ("RootMxb1", "YawBrMxp", "YawBrMyp", "YawBrMzp", "NcIMUTAxs", "NcIMUTAys")
 
 
 def substitute_alerts(model: Model, point: OperatingPoint) -> list[Alert]:
@@ -70,10 +70,11 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         return
     held = "Rotor speed and blade pitch are held at the values of the turbine's matrices"
     if point.wind is not None and point.turbine.rotor_speed:
-        yield (
+        text = (
             f"{held}. In turbulent wind, a controller changes the variation of thrust, surge, "
             "pitch and tower moments by tens of per cent."
         )
+        yield Inaccuracy(WARNING, text, channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"))
     elif point.turbine.rotor_speed:
         yield INFO, f"{held}.", ""  # needs no remedy
 
@@ -82,11 +83,12 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report the channels whose variation is underestimated without blade data."""
     if channels := underestimated_channels(model, point.operation):
-        yield (
+        text = (
             "Without blade data, the rotor lacks its periodic loads and a part of its turbulent "
             "loads. The DELs of side-side and vertical loads and of the nacelle's accelerations "
             f"can be too low by two thirds ({', '.join(channels)}), and the others by a quarter."
         )
+        yield Inaccuracy(WARNING, text, channels=channels)
 
 
 def _acting_controller(model: Model, point: OperatingPoint) -> str:
@@ -131,11 +133,12 @@ def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Findin
         yield INFO, f"{text} with the gains that were published under this name."
 
 
-@check("point", "minimum_pitch", "Set PC_MinPit 0.00001 rad below PC_FinePit.")
+@check("point", "minimum_pitch", "Set PC_MinPit 0.00001 rad below PC_FinePit.", INFO)
 def _rounded_minimum_pitch(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report a fine pitch that ROSCO rounds to below its minimum pitch.
 
-    ROSCO receives the blade pitch in single precision, but has its limit in double precision.
+    ROSCO receives the blade pitch in single precision, but has its limit in double precision. This
+    concerns OpenFAST's results, so it is a warning only in a comparison with them.
     """
     controller = model.controller
     if point.controlled is None or not isinstance(controller, RotorController):
@@ -151,11 +154,12 @@ def _rounded_minimum_pitch(model: Model, point: OperatingPoint) -> Iterator[Find
         )
 
 
-@check("point", "turbulent_wake", _SIMULATE)
+@check("point", "turbulent_wake", "", INFO)
 def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report an axial induction above `TURBULENT_WAKE` in the lulls of the wind.
 
-    Beyond this induction the thrust follows an empirical relation, on which codes differ.
+    Beyond this induction the thrust follows an empirical relation, on which codes differ. The
+    model has AeroDyn's, and its design channels are as accurate as in other load cases.
     """
     if (induction := point.system.linear_turbine.lull_induction) > TURBULENT_WAKE:
         yield (
@@ -172,27 +176,62 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     A rotor stops where its torque changes sign; the model averages over a revolution.
     """
     if point.system.linear_turbine.may_stop:
-        yield (
+        text = (
             f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
             " so the rotor can come to rest at one azimuth. The results are averaged over all "
-            "azimuths; the mean loads and the fatigue of a single blade differ at rest, and the "
+            "azimuths; the rotor speed and the loads of a single blade differ at rest, and the "
             "platform yaw can be larger."
         )
+        yield Inaccuracy(WARNING, text, channels=("RotSpeed", "RootMxb1", "RootMyb1", "PtfmYaw"))
+
+
+@check("point", "edgewise", "Simulate the load case, with unsteady aerofoils.")
+def _rotor_instability(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    if cause := _unstable_rotor(point):
+        text = (
+            f"{cause} ({point.label.lower()}). The loads omit this instability, so those of the"
+            " blades and the yaw bearing, and the acceleration of the nacelle, can be several times"
+            " the stated ones. The DELs of the tower base can be a third too low."
+        )
+        yield Inaccuracy(WARNING, text, channels=(*_SHAKEN, *_TOWER_MOMENTS))
+
+
+def _unstable_rotor(point: OperatingPoint) -> str:
+    """Describe an unstable rotor mode, or else a blade with negative damping at some azimuth.
+
+    The modes of a rotor that is not locked are averages, so each azimuth is checked as well.
+    """
+    modes = point.modes
+    ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
+    if ratios.min(initial=0.0) < -1e-4:
+        return (
+            f"The mode '{dof_label(modes.names[ratios.argmin()])}' is unstable: its damping is "
+            f"{100 * ratios.min():.2g} % of critical"
+        )
+    azimuth, ratio = point.system.linear_turbine.least_damped_blade or (0.0, 0.0)
+    if ratio < 0:
+        return (
+            f"A blade at an azimuth of {np.degrees(azimuth):.0f}° vibrates in stalled flow: its"
+            f" damping is {100 * ratio:.2g} % of critical"
+        )
+    return ""
 
 
 @check("point", "blade_stall", "Simulate several seeds with fowtio simulate or fowtio openfast.")
 def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Report if gusts make the damping of a blade negative for a noticeable part of the time.
+    """Report if gusts make a blade unstable for a noticeable time, unless the mean wind does.
 
     The vibration grows during such a gust, but the model has the mean damping at all times.
     """
-    if (share := point.system.linear_turbine.stalled_share) > _STALLED:
-        yield (
+    share = point.system.linear_turbine.stalled_share
+    if share > _STALLED and not _unstable_rotor(point):
+        text = (
             f"Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the "
             f"time ({point.label.lower()}). If it vibrates, the edgewise moment RootMxb1, the "
             "moments at the yaw bearing and the acceleration of the nacelle can be several times "
             "the stated ones."
         )
+        yield Inaccuracy(WARNING, text, channels=_SHAKEN)
 
 
 @check("loads", "non_gaussian", "Check these extremes with fowtio simulate.")
@@ -200,7 +239,8 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
     """Report peaks that depend strongly on the Hermite model, and are therefore uncertain.
 
     Every channel takes its skewness from the thrust, even one that follows the torque. In the
-    scorecard, the simulated peak mostly lies between the corrected and the Gaussian one.
+    scorecard, the simulated peak lies between the corrected and the Gaussian one, so half of the
+    correction is taken as its error.
     """
     names = [name for name in _DESIGN_PEAKS if name in item.statistics.names]
     if item.rotor is None or not names:
@@ -217,47 +257,23 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
             f"{name} by {100 * change:+.0f} %"
             for name, change in compress(zip(names, changes, strict=True), is_uncertain)
         )
-        yield (
-            np.abs(changes[is_uncertain]).max(),
+        yield Inaccuracy(
+            np.abs(changes[is_uncertain]).max() / 2,
             f"In {item.case.name!r}, skewness and kurtosis change the peaks ({listed}). Such a "
-            "large correction is usually overstated, and the peak can be wrong by about as much.",
+            "large correction can be overstated by half.",
+            channels=list(compress(names, is_uncertain)),
         )
 
 
-@check("loads", "tower_resonance", "Change the tower's frequency, or avoid this rotor speed.")
-def _tower_resonance(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report a tower mode that a rotor harmonic excites.
-
-    A resonance is a warning where the rotor stays in it.
-    """
-    point = item.point
-    margin_text = _small_margin(model, point)
-    if margin_text and _has_variable_speed(model, point):
-        yield INFO, f"{margin_text} The rotor passes through this speed below rated wind.", ""
-    elif margin_text:
-        yield (
-            f"{margin_text} The rotor is held at this speed, so the fatigue loads of the tower "
-            "depend strongly on its frequency and damping."
-        )
-
-
-def _has_variable_speed(model: Model, point: OperatingPoint) -> bool:
-    """Return whether a controller lets the rotor speed follow the wind."""
-    turbine = turbine_model(model, point.operation)
-    if turbine is None or not turbine.uses_controller:
-        return False
-    return point.turbine.rotor_speed < _AT_RATED * max(controlled_speeds(model), default=np.inf)
-
-
-def _small_margin(model: Model, point: OperatingPoint) -> str:
-    """Describe a tower mode near a harmonic of the mean rotor speed; empty if there is none."""
+@check("point", "tower_resonance", "fowtio loads judges the margins and the fatigue.", INFO)
+def _tower_resonance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report a tower mode near a harmonic of the mean rotor speed, whose loads are included."""
     speed = abs(point.turbine.rotor_speed)
     margin = tower_margin(model, point, [speed])
-    if margin is None or margin.value >= REQUIRED_MARGIN:
-        return ""
-    return (
-        f"The mode '{dof_label(margin.mode)}' at {margin.frequency / (2 * np.pi):.3f} Hz has a "
-        f"margin of {100 * margin.value:.1f} % to {margin.order}P at "
-        f"{margin.order * speed / (2 * np.pi):.3f} Hz ({point.label.lower()}); DNV-ST-0126 asks "
-        f"for {100 * REQUIRED_MARGIN:g} %."
-    )
+    if margin is not None and margin.value < REQUIRED_MARGIN:
+        yield (
+            f"The mode '{dof_label(margin.mode)}' at {margin.frequency / (2 * np.pi):.3f} Hz has a "
+            f"margin of {100 * margin.value:.1f} % to {margin.order}P at "
+            f"{margin.order * speed / (2 * np.pi):.3f} Hz ({point.label.lower()}); DNV-ST-0126 "
+            f"asks for {100 * REQUIRED_MARGIN:g} %. The loads include this resonance."
+        )

@@ -14,7 +14,7 @@ from model.turbine.structure.blade import BLADE_MODES
 from model.turbine.structure.turbine import Rotor, TurbineStructure
 
 
-@check("input", "gyration", "Check PtfmRIner, PtfmPIner and PtfmYIner.")
+@check("input", "inertia", "Check PtfmRIner, PtfmPIner and PtfmYIner.")
 def _gyration(model: Model) -> Iterator[Finding]:
     """Report impossible moments of inertia of the platform, and unusual radii of gyration.
 
@@ -59,7 +59,7 @@ def _centre_of_mass(model: Model) -> Iterator[Finding]:
         yield f"The platform's centre of mass is {distance:.3g} m beside the centre of buoyancy."
 
 
-@check("input", "rotor_mass", "Check the masses of nacelle, hub and blades.")
+@check("rotor", "rotor_mass", "Check the masses of nacelle, hub and blades.")
 def _rotor_mass(model: Model) -> Iterator[Finding]:
     """Report a mass of rotor and nacelle that is unusual for the swept area.
 
@@ -76,7 +76,7 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
         )
 
 
-@check("input", "rotor_geometry", "Check OverHang, ShftTilt, PreCone, Twr2Shft, HubRad.")
+@check("rotor", "rotor_geometry", "Check OverHang, ShftTilt, PreCone, Twr2Shft, HubRad.")
 def _rotor_geometry(model: Model) -> Iterator[Finding]:
     """Report unusual angles, dimensions and hub mass of the rotor.
 
@@ -126,7 +126,7 @@ def _gyration_radius(rotor: Rotor) -> float:
     return float(np.sqrt(max(rotor.hub_inertia, 0.0) / max(rotor.hub_mass, 1e-6)))
 
 
-@check("input", "blade_masses", "Check BMassDen and AdjBlMs of the blade files.")
+@check("rotor", "rotor_mass", "Check BMassDen and AdjBlMs of the blade files.")
 def _blade_mass(model: Model) -> Iterator[Finding]:
     """Report a blade mass that is unusual for the rotor radius, unless it is part of the nacelle's.
 
@@ -139,7 +139,7 @@ def _blade_mass(model: Model) -> Iterator[Finding]:
         yield f"A blade of {length:.3g} m weighs {mass / 1e3:.3g} t."
 
 
-@check("input", "blade_modes", "Fit the polynomials again, for example to the modes of BModes.")
+@check("rotor", "blade_modes", "Fit the polynomials again, for example to the modes of BModes.")
 def _blade_modes(model: Model) -> Iterator[Finding]:
     """Report a polynomial of a free blade mode whose frequency is not that of the blade file.
 
@@ -192,15 +192,18 @@ def _tower(model: Model) -> Iterator[Finding]:
             yield f"A tuner of the tower's stiffness is {value:g}."
 
 
-@check("input", "tower_height", "Check TowerHt, TowerBsHt and TipRad.")
-def _tower_height(model: Model) -> Iterator[Finding]:
-    """Report an unusual clearance of the blade tips, and a tower base below still water.
+@check("rotor", "rotor_geometry", "Check TowerHt and TipRad.")
+def _tip_clearance(model: Model) -> Iterator[Finding]:
+    """Report an unusual clearance of the blade tips.
 
     A blade tip below 10 m above still water meets waves; OC4's is 27 m high.
     """
-    structure = model.structure
-    tip = structure.hub_height - structure.rotor.diameter / 2
+    tip = model.structure.hub_height - model.rotor.diameter / 2
     if not 10 < tip / basin_scale(model) < 80:
         yield f"The lowest blade tip is {tip:.3g} m above still water."
-    if structure.tower.base_height < 0:
-        yield f"The tower base is at {structure.tower.base_height:g} m, below still water."
+
+
+@check("input", "tower", "Check TowerBsHt.")
+def _tower_base(model: Model) -> Iterator[Finding]:
+    if model.tower.base_height < 0:
+        yield f"The tower base is at {model.tower.base_height:g} m, below still water."

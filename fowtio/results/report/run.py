@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import Alert, has_errors, notes_of, plausibility, with_count
+from fowtio.alerts import Alert, concerning, has_errors, notes_of, plausibility, with_count
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
@@ -23,7 +23,7 @@ from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, dof_list
-from fowtio.report.table import number
+from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
@@ -131,7 +131,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
         alerts=results.alerts,
         summary=[
             tables.periods_by_point(results),
-            tables.summary(loads) if loads else None,
+            _key_figures(results) if loads else None,
             cable_table(loads),
         ],
         data=_data(results),
@@ -153,7 +153,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             verdicts=[plausibility(results.alerts)],
             portrait=Figures(group="system"),
             cards=[*_mode_cards(results), *_extreme_cards(loads, results.alerts)],
-            tables=(tables.summary(loads), tables.main_loads(loads), tables.conditions(results)),
+            tables=(_key_figures(results), tables.main_loads(loads), tables.conditions(results)),
             inputs=input_files(results.model),
             command=repeat_command(results),
         ),
@@ -268,6 +268,21 @@ def _mode_cards(operating_points: OperatingPoints) -> list[Card]:
     return cards
 
 
+def _too_low(alerts: Sequence[Alert], case: str) -> list[Alert]:
+    """Return the warnings which have measured that expected maxima of a load case are too low."""
+    return [a for a in concerning(alerts, [case]) if a.code in (OMITTED_PHYSICS, "taut_line")]
+
+
+def _key_figures(results: StudyResults) -> Table:
+    """Return the summary of all load cases, with a note on the figures that are too low."""
+    table, remarks = tables.summary(results.case_results), []
+    for case in (item.case.name for item in results.case_results):
+        channels = (name for alert in _too_low(results.alerts, case) for name in alert.channels)
+        if labels := dict.fromkeys("offset" if n == OFFSET else "tension" for n in channels):
+            remarks.append(f"Too low in {case!r}, as a warning says: {' and '.join(labels)}.")
+    return replace(table, note=" ".join([*remarks, table.note]))
+
+
 def _extreme_cards(loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]) -> list[Card]:
     """Return the largest offset, heel, tower-base moment and tension of all load cases."""
     channels = loads[0].all_statistics
@@ -288,7 +303,7 @@ def _extreme_cards(loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]) -> 
             line = f"line {name.strip('T_a[]')}, " if label == "tension" else ""
             decimals = 0 if label == "tension" else 1
             value_text = f"{number(value * factor, unit, decimals)} {unit}"
-            if any(a.code == OMITTED_PHYSICS and f" {label} is " in a.message for a in alerts):
+            if any(name in alert.channels for alert in _too_low(alerts, case)):
                 case += "; too low, see the warning"
             cards.append(
                 Card(label=f"Expected maximum {label}", value=value_text, note=line + case)

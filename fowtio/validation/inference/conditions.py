@@ -81,6 +81,8 @@ class WindOfRecord:
         closer to the wind speed for which the seed was made.
     heading, shear, field : float, float or None, Path or None
         Direction [rad], shear exponent and wind field.
+    spacing : float or None
+        Of the grid of the wind field, if its files state it [m].
     """
 
     speed: float = 0.0
@@ -91,6 +93,7 @@ class WindOfRecord:
     heading: float = 0.0
     shear: float | None = None
     field: Path | None = None
+    spacing: float | None = None
 
     def is_like(self, other: WindOfRecord) -> bool:
         """Whether the winds of two records differ by no more than seeds of one condition do."""

@@ -195,6 +195,7 @@ def _with_hub_wind(
         heading=hub.heading,
         shear=hub.shear,
         field=field,
+        spacing=hub.grid.mean_spacing if hub.grid else None,
     )
     origins = {**conditions.origins, "turbulence": WIND_FIELD if field else INPUT_FILES}
     # `released` names the channel of a free decay. A record in wind does not count as one.

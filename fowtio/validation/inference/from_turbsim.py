@@ -139,6 +139,7 @@ def _with_nominal(
         std=nominal.std,
         duration=None,
         shear=round(nominal.shear, 3),
+        spacing=nominal.spacing,
     )
     is_measured = origins["wind direction"] == CHANNELS or origins.get("turbulence") == WIND_FIELD
     if inflow and not (is_measured and conditions.wind):

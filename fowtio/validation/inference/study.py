@@ -431,6 +431,8 @@ def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[s
         row["probe"] = case.records[0].probe
     if case.records[0].wind_height:
         row["wind_height"] = case.records[0].wind_height
+    if case.wind.spacing:
+        row["grid_spacing"] = _rounded(case.wind.spacing)
     fields = [record.wind.field for record in case.records if record.wind and record.wind.field]
     if len(fields) == len(case.records):
         row["wind_fields"] = _file_list(fields, folder)

@@ -1,17 +1,86 @@
-"""Wind over a turning rotor in a wind field of TurbSim."""
+"""The wind field of a record: its resolution, and the wind over a turning rotor in it."""
 
 from __future__ import annotations
+
+from dataclasses import replace
 
 import numpy as np
 from scipy.ndimage import map_coordinates
 
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.selection import is_aeroelastic
+from fowtio.analysis.wind import wind_grid
 from fowtio.formats.openfast.turbsim import hub_wind
+from fowtio.formats.openfast.wind_files import read_wind_field
+from fowtio.formats.series.channels import NOTE, ChannelFinding
+from fowtio.study.building.source import source_of
+from fowtio.study.references import Reference
 from model import fourier
 from model.conventions import even_angles
+from model.dynamics.settings import MINIMUM_COUNTS, Settings
 from model.environment.rotor_wind import RotorSensitivity
 from model.environment.wind_field import WindField
+from model.environment.wind_grid import POINTS
 
 SAME = 0.99  # minimum correlation of the winds at the hub when a record was made with a field
+_FINEST_GRID = 49  # points along each side; the loads have converged before
+
+
+def record_settings(
+    model: Model, case: LoadCase, reference: Reference, settings: Settings
+) -> Settings:
+    """Return the settings with the wind grid whose cells are closest to those of the records.
+
+    A coarse field lacks the small eddies, and so has lower DELs than the converged default. The
+    settings are unchanged in steady wind, and if the field of the records is unknown.
+    """
+    if not (case.wind_speed and case.turbulence):
+        return settings
+    if not (spacing := reference.grid_spacing or _field_spacing(model, reference)):
+        return settings
+    counts = range(MINIMUM_COUNTS["wind_grid"], _FINEST_GRID + 1)
+    return min(
+        (replace(settings, wind_grid=count) for count in counts),
+        key=lambda trial: abs(np.log(wind_grid(model.structure, trial).mean_spacing / spacing)),
+    )
+
+
+def on_grid_of_records(points: OperatingPoints, reference: Reference) -> OperatingPoints:
+    """Return the model at the load case of a reference, with the `record_settings`."""
+    case = points.named_case(reference.case)
+    settings = record_settings(points.model, case, reference, points.settings)
+    if settings == points.settings:
+        return points.with_cases([case])
+    return assemble_model(points.model, [case], settings)
+
+
+def wind_grid_findings(prediction: LoadCaseResult) -> tuple[ChannelFinding, ...]:
+    """Return a note on the wind grid of a comparison in which blade elements meet turbulence."""
+    model, settings = prediction.model, prediction.settings
+    if prediction.point.wind is None or not is_aeroelastic(model, prediction.case.operation):
+        return ()
+    grid = wind_grid(model.structure, settings)
+    text = f"the model has a spacing of {grid.mean_spacing:.3g} m (WindGrid {grid.points})"
+    if settings.wind_grid is None:
+        text += (
+            ", and that of the records is unknown; a coarser field has lower DELs, so give it as"
+            " GridSpacing in table REFERENCES"
+        )
+    elif grid.points < POINTS:
+        text += "; the finer default of fowtio run gives higher DELs of the nacelle"
+    return (ChannelFinding(NOTE, "wind grid", text),)
+
+
+def _field_spacing(model: Model, reference: Reference) -> float | None:
+    """Return the spacing [m] of the first wind field of a reference, or else of the deck's."""
+    if reference.wind_fields:
+        return read_wind_field(reference.wind_fields[0], model.structure.hub_height).mean_spacing
+    source = source_of(model)
+    field = source.deck.wind.grid if source and source.deck else None
+    return field.mean_spacing if field else None
 
 
 def wind_over_rotor(

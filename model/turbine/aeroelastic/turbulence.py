@@ -507,7 +507,7 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
     # Without rotor averaging, the coherence is 1.
     decay_rates = rates if wind.averaging == "rotor" else np.zeros_like(rates)
-    coherence = _node_coherence(grid.nodes[loaded_nodes], decay_rates)
+    half_coherence = _half_coherence(grid, loaded_nodes, decay_rates)
 
     orders, _, rank, components = weights.shape
     table = np.zeros((2, orders, components, _RATES, rank, rank), dtype=np.float32)
@@ -515,33 +515,40 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     for k, harmonic in enumerate(weights[:, loaded_nodes].transpose(0, 3, 2, 1)):
         # The loads of the tower come last, and vanish except at the order 0.
         active = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1
-        for component in range(components):
-            entry = table[:, k, component, :, :active, :active]  # a view, which is filled in place
-            _add_hermitian_form(entry, harmonic[component, :active], coherence)
+        forms = _hermitian_forms(harmonic[:, :active], half_coherence)
+        table[:, k, :, :, :active, :active] = forms.real, forms.imag
     return rates, table
 
 
-def _node_coherence(nodes: NDArray, rates: NDArray) -> NDArray:
-    """Return exp(-rate distance) (rates, nodes, nodes) between positions, in single precision."""
-    distance = scipy.spatial.distance.cdist(nodes, nodes)
-    # A regular grid has few distinct distances.
-    distinct_distances, index = np.unique(distance, return_inverse=True)
-    decay = np.exp(-np.outer(rates, distinct_distances))
-    return _single(decay).take(index.reshape(distance.shape), axis=1)
+def _half_coherence(grid: WindGrid, nodes: NDArray, rates: NDArray) -> NDArray:
+    """Return L (rates, nodes, nodes), whose upper triangle gives the coherence as L + Lᵀ.
 
-
-def _add_hermitian_form(total: NDArray, weights: NDArray, coherence: NDArray) -> None:
-    """Add the real and the imaginary part of W C Wᴴ to `total` (2, rates, loads, loads).
-
-    With the weights W = a + i b (loads, nodes) and the real, symmetric coherence C (rates, nodes,
-    nodes), W C Wᴴ = a C aᵀ + b C bᵀ + i (b C aᵀ - a C bᵀ).
+    `nodes` are indices of the grid. The coherence is exp(-rate distance), in single precision.
     """
-    real, imag = total
-    a = _single(weights.real)
-    b = _single(weights.imag)
-    smoothed = a @ coherence
-    real += smoothed @ a.T
-    if b.any():
-        real += b @ coherence @ b.T
-        mixed = smoothed @ b.T
-        imag += mixed.swapaxes(1, 2) - mixed
+    # Two nodes are as far apart as the first node and the one with the differences of the indices.
+    rows = grid.points + grid.below
+    lateral, vertical = (np.abs(index[:, None] - index) for index in np.divmod(nodes, rows))
+    decay = np.exp(-np.outer(rates, np.linalg.norm(grid.nodes - grid.nodes[0], axis=1)))
+    decay[:, 0] /= 2
+    return _single(decay).take(lateral * rows + vertical, axis=1)
+
+
+def _hermitian_forms(weights: NDArray, half_coherence: NDArray) -> NDArray:
+    """Return W C Wᴴ (components, rates, loads, loads) of weights (components, loads, nodes).
+
+    With C = L + Lᵀ and W = a + i b, the triangular L halves the work, and all products are real.
+    """
+    components, loads, nodes = weights.shape
+    parts = [weights.real, weights.imag] if weights.imag.any() else [weights.real]
+    stacked = np.concatenate([_single(part) for part in parts], axis=1)  # the rows of a, then of b
+    products = np.zeros((components, len(half_coherence), 2 * loads, 2 * loads), dtype=np.float32)
+    count = stacked.shape[1]
+    for k, half in enumerate(half_coherence):
+        # The transposes are in Fortran order, so BLAS needs no copy.
+        smoothed = scipy.linalg.blas.strmm(1.0, half.T, stacked.reshape(-1, nodes).T, lower=True)
+        products[:, k, :count, :count] = smoothed.T.reshape(stacked.shape) @ stacked.swapaxes(1, 2)
+    products = products + products.swapaxes(2, 3)
+    a, b = slice(loads), slice(loads, None)
+    return (
+        products[..., a, a] + products[..., b, b] + 1j * (products[..., b, a] - products[..., a, b])
+    )

@@ -17,6 +17,7 @@ from fowtio.progress import log
 from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
+from fowtio.study.study_file import load
 from validation.tools.scorecard.draw import FLOATERS, study_text
 from validation.tools.scorecard.paired import (
     make_record,
@@ -44,7 +45,7 @@ from validation.tools.scorecard.score import (
     score_study,
     write_scores,
 )
-from validation.tools.scorecard.simulate import complete_reference
+from validation.tools.scorecard.simulate import complete_reference, remake_reference
 from validation.tools.scorecard.tables import case_summary, simulation_headline
 
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
@@ -112,6 +113,16 @@ def references(
 
 
 @app.command()
+def remake(
+    study: Annotated[Path, typer.Argument(help="third-party study with one load case")],
+    out: OUT = None,
+) -> None:
+    """Run OpenFAST again for a study whose record is faulty, and store the statistics."""
+    with progress_line():
+        print(remake_reference(load(study), output_folder(out, "remade"), find_program(None)))
+
+
+@app.command()
 def records(only: ONLY = "", out: OUT = None) -> None:
     """Run OpenFAST for the paired records that are not stored, beginning with the worst scores."""
     out, program, failures = output_folder(out, "records"), find_program(None), []
@@ -149,23 +160,33 @@ def paired(only: ONLY = "", out: OUT = None, accept: ACCEPT = False) -> None:
 def statistics(
     only: ONLY = "",
     out: OUT = None,
-    hours: Annotated[int, typer.Option(min=1, help="simulated for each load case")] = 3,
+    hours: Annotated[
+        int | None,
+        typer.Option(min=1, help="simulated for each load case; default: the stored ones"),
+    ] = None,
     accept: ACCEPT = False,
 ) -> None:
     """Compare fowtio run with hours of fowtio simulate."""
     out, scores = output_folder(out, "statistics"), {}
     for name, study, case in paired_cases(out, only):
-        if not only and name in _SLOW:
+        if name in _SLOW and not (only and hours):
             continue
         print(name, flush=True)
         try:
             scores[name] = score_hours(name, study, case, hours)
         except ModelError as error:
             print(f"  left out: {error}", flush=True)
-    _report("statistics", scores, out, accept=accept and not only)
+    _report("statistics", scores, out, accept=accept and not only, renews_hours=bool(hours))
 
 
-def _report(part: str, scores: dict[str, pd.DataFrame], out: Path, *, accept: bool) -> None:
+def _report(
+    part: str,
+    scores: dict[str, pd.DataFrame],
+    out: Path,
+    *,
+    accept: bool,
+    renews_hours: bool = False,
+) -> None:
     """Print and write the scores of a part, and publish accepted ones."""
     if not scores:
         raise ModelError("no load case was scored; expected a part of a name such as spar_5mw_low")
@@ -175,6 +196,7 @@ def _report(part: str, scores: dict[str, pd.DataFrame], out: Path, *, accept: bo
     if accept:
         write_scores(table, FOLDER / f"{part}.csv")
         versions = json.loads(VERSIONS.read_text(encoding="utf-8")) | {part: __version__}
+        versions |= {"hours": __version__} if renews_hours else {}
         write_file(VERSIONS, f"{json.dumps(versions)}\n")
         for name, text in generated_pages(Path()).items():
             write_file(Path(name), text)

@@ -13,15 +13,12 @@ from __future__ import annotations
 
 import pandas as pd
 
+from fowtio.alerts import WARNING_EFFECT
 from fowtio.report.table import Table, columns
-from model.catalogue import Location, located_at
+from model import catalogue
 
 LIMITS = (5.0, 10.0)  # per cent
-_DESIGN_CHANNELS = (
-    *("PtfmSurge", "PtfmSway", "PtfmRoll", "PtfmPitch", "NcIMUTAxs", "NcIMUTAys"),
-    *("TwrBsMxt", "TwrBsMyt", "YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1"),
-    *("RotSpeed", "GenPwr"),
-)
+LARGE_ERROR = 20.0  # per cent; beyond its sampling error, a larger one needs a warning
 _STATISTICS = {"std": "σ", "del": "DEL", "peak": "Peak"}
 _DECK, _WITH_BLADES, _WITHOUT_BLADES = "deck", ".lin files with blade data", ".lin files alone"
 _OPERATION, _STORM = "operation", "storm"
@@ -30,7 +27,7 @@ _OPERATION, _STORM = "operation", "storm"
 def design_channels(scores: pd.DataFrame) -> pd.DataFrame:
     """Return the rows of the channels that size a floating turbine, and of fairlead tensions."""
     names = scores.index.get_level_values("channel")
-    return scores[names.isin([*_DESIGN_CHANNELS, *located_at(names, Location.FAIRLEAD)])]
+    return scores[names.isin(catalogue.design_channels(names))]
 
 
 def design_errors(
@@ -107,21 +104,68 @@ def error_table(errors: pd.DataFrame) -> Table:
     )
 
 
-def largest_misses(errors: pd.DataFrame, baseline: pd.DataFrame, limit: float = 20.0) -> Table:
-    """List the channels of each deck with an error beyond a limit [%], and their warnings."""
-    warnings = {case.replace("/", "_"): text for (case, _), text in baseline["alerts"].items()}
+def _with_warnings(errors: pd.DataFrame, statistics: pd.DataFrame) -> pd.DataFrame:
+    """Return the largest `error` [%] of each design channel of the decks, and its `warnings`.
+
+    `certain` is the largest part of an error that lies beyond its sampling interval. A peak has no
+    stored interval, and gets the smaller one of σ and DEL.
+    """
     of_decks = errors.xs(_DECK, level="input").droplevel("condition")
-    worst = of_decks.apply(lambda row: max(row, key=abs), axis=1)
+    scores = statistics.loc[of_decks.index]
+    intervals = scores[["std_interval", "del_interval"]].set_axis(["std", "del"], axis=1)
+    intervals["peak"] = intervals.min(axis=1)
+    return scores[["warnings"]].assign(
+        error=of_decks.apply(lambda row: max(row, key=abs), axis=1),
+        certain=(of_decks.abs() - intervals).max(axis=1),
+    )
+
+
+def largest_misses(errors: pd.DataFrame, statistics: pd.DataFrame) -> Table:
+    """List the channels of the decks with a `LARGE_ERROR`, and the warnings that name them."""
+    channels = _with_warnings(errors, statistics)
     rows = []
-    for case, misses in worst[worst.abs() > limit].groupby("case", sort=False):
-        texts = (f"{channel} {error:+.0f} %" for (_, channel), error in misses.items())
-        rows.append((case, ", ".join(texts).replace("-", "−"), warnings[case] or "none"))
+    for (case, warnings), misses in channels[channels["error"].abs() > LARGE_ERROR].groupby(
+        ["case", "warnings"], sort=False
+    ):
+        texts = (
+            f"{channel} {row.error:+.0f} %{'' if row.certain > LARGE_ERROR else ' (s)'}"
+            for (_, channel), row in misses.iterrows()
+        )
+        rows.append((case, ", ".join(texts).replace("-", "−"), warnings or "none"))
     return Table(
         name="misses",
-        title=f"Errors beyond {limit:g} %",
-        columns=columns("Load case | Largest error of σ, DEL and peak | Warnings"),
+        title=f"Errors beyond {LARGE_ERROR:g} %",
+        columns=columns("Load case | Largest error of σ, DEL and peak | Warnings that name them"),
         rows=tuple(rows),
     )
+
+
+def unwarned_errors(errors: pd.DataFrame, statistics: pd.DataFrame) -> pd.Series:
+    """Return whether a warning is missing, for each channel that surely has a `LARGE_ERROR`."""
+    channels = _with_warnings(errors, statistics)
+    return channels.loc[channels["certain"] > LARGE_ERROR, "warnings"] == ""
+
+
+def true_warnings(errors: pd.DataFrame, statistics: pd.DataFrame) -> pd.Series:
+    """Return by load case and code whether a design channel that a warning names errs by 10 %."""
+    channels = _with_warnings(errors, statistics)
+    named = channels.assign(code=channels["warnings"].str.split()).explode("code")
+    largest = (
+        named["error"].abs().groupby([named.index.get_level_values("case"), named["code"]]).max()
+    )
+    return largest > 100 * WARNING_EFFECT
+
+
+def warning_rates(errors: pd.DataFrame, statistics: pd.DataFrame) -> str:
+    """Return both error rates of the warnings on accuracy as sentences."""
+    unwarned, is_true = unwarned_errors(errors, statistics), true_warnings(errors, statistics)
+    needless = ", ".join(f"`{code}` in `{case}`" for case, code in is_true.index[~is_true])
+    return (
+        f"Of {len(unwarned)} design channels that err by more than {LARGE_ERROR:g} % beyond their"
+        f" sampling error, a warning names {(~unwarned).sum()}. Of {len(is_true)} warnings on"
+        f" accuracy, {is_true.sum()} ({100 * is_true.mean():.0f} %) name a channel that errs by"
+        f" more than {100 * WARNING_EFFECT:g} %."
+    ) + (f" The others are {needless}." if needless else "")
 
 
 def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:

@@ -18,6 +18,7 @@ import numpy as np
 import pandas as pd
 
 import fowtio
+from fowtio.alerts import concerning
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulent_wind
@@ -42,9 +43,15 @@ from validation.tools.scorecard.records import (
 )
 from validation.tools.scorecard.references import join_seeds, pooled_statistics, reduce_record
 from validation.tools.scorecard.report import FOLDER
-from validation.tools.scorecard.score import STUDY, predicted, score_channels
+from validation.tools.scorecard.score import (
+    STUDY,
+    predicted,
+    read_scores,
+    score_channels,
+    stored_reference,
+)
 from validation.tools.scorecard.simulate import OUTPUT_STEP, reference_plan
-from validation.tools.scorecard.wind import field_axes, veers_field
+from validation.tools.scorecard.wind import field_axes, on_grid_of_references, veers_field
 
 RECORDS = FOLDER / "paired"
 TIME_STEP = 0.0125  # s; the mean yaw moment of AeroDyn 5.0.0 has an error that grows with it
@@ -82,7 +89,7 @@ def paired_cases(
     path, damping = copy / "tlp_5mw" / "HydroDyn.dat", np.diag([0, 0, _TLP_HEAVE_DAMPING, 0, 0, 0])
     write_file(path, set_matrix(path.read_text(), "AddBLin", damping))
     for path in sorted(copy.glob(f"*/{STUDY}")):
-        for case in (study := fowtio.load(path)).cases:
+        for case in (study := on_grid_of_references(fowtio.load(path))).cases:
             if only in (name := f"{path.parent.name}_{case.name}"):
                 yield name, study, case
 
@@ -161,10 +168,24 @@ def seeds_of(name: str, hours: int) -> range:
     return range(first, first + hours)
 
 
-def score_hours(name: str, study: Study, case: LoadCase, hours: int) -> pd.DataFrame:
-    """Return the `score_channels` of `run` against records of one hour from `simulate`."""
-    result, records = fowtio.analyse(fowtio.build(study), [case])[0], []
-    for seed in seeds_of(name, hours):
-        series = simulated_series(result, HOUR, OUTPUT_STEP, seed)
-        records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
-    return score_channels(predicted(result), pooled_statistics(join_seeds(records), HOUR))
+def score_hours(name: str, study: Study, case: LoadCase, hours: int | None) -> pd.DataFrame:
+    """Return the `score_channels` of `run` against records of one hour from `simulate`.
+
+    Without a number of `hours`, the stored statistics of these records are used. The further column
+    `warnings` has the codes of the warnings that name each channel.
+    """
+    results = fowtio.analyse(fowtio.build(study), [case])
+    if hours is None:
+        reference = stored_reference(read_scores(FOLDER / "statistics.csv").loc[name])
+    else:
+        records = []
+        for seed in seeds_of(name, hours):
+            series = simulated_series(results[0], HOUR, OUTPUT_STEP, seed)
+            records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
+        reference = pooled_statistics(join_seeds(records), HOUR)
+    scores = score_channels(predicted(results[0]), reference)
+    warnings = concerning(results.alerts, [case.name])
+    codes = [
+        sorted({a.code for a in warnings if channel in a.channels}) for channel in scores.index
+    ]
+    return scores.assign(warnings=list(map(" ".join, codes)))

@@ -42,6 +42,8 @@ CHANNELS = {
 }
 """SI units of the scored channels, to which the fairlead and anchor tensions are added."""
 
+REMADE = Path(__file__).parents[2] / "scorecard" / "remade"
+"""Statistics that replace the faulty records of third-party studies with the same names."""
 BATCH = 300.0  # s; longer than the surge periods of the floaters
 _PRESCRIBED_AT_STANDSTILL = ("BldPitch1", "GenPwr")
 
@@ -54,11 +56,15 @@ def reference_path(study: Study, case: LoadCase) -> Path:
 def read_reference(study: Study, case: LoadCase) -> xr.Dataset:
     """Return the statistics of a load case from the study's own records, or else the stored ones.
 
+    Those in `REMADE` take precedence.
+
     Raises
     ------
     ModelError
         There is no reference, or the deck or the load case has changed since it was made.
     """
+    if (remade := REMADE / f"{study.path.stem}.nc").is_file():
+        return xr.load_dataset(remade, engine="h5netcdf")
     records = [(f, r.discard) for r in study.references if r.case == case.name for f in r.files]
     if records:
         return join_seeds([reduce_record(read_timeseries(f), case, t) for f, t in records])

@@ -77,15 +77,21 @@ def generated_pages(root: Path) -> dict[str, str]:
     errors = accuracy.design_errors(scores, paired, statistics)
     table = markdown(accuracy.accuracy_table(errors))
     versions = json.loads((root / VERSIONS).read_text(encoding="utf-8"))
-    of_both = " and ".join(sorted(set(versions.values())))
+    simulated = " and ".join(sorted({versions["hours"], versions["paired"]}))
+    of_both = versions["statistics"]
+    if simulated != of_both:
+        of_both += f", and the simulations with {simulated}"
+    misses = markdown(accuracy.largest_misses(errors, statistics))
     statement = textwrap.fill(f"{tables.CRITERION} {tables.headline(scores)}", 120)
     blocks = {
         "accuracy": with_version(f"{table}\n\n{accuracy.lacking_cases(errors, paired)}", of_both),
-        "misses": with_version(markdown(accuracy.largest_misses(errors, scores)), of_both),
+        "misses": with_version(
+            f"{misses}\n\n{accuracy.warning_rates(errors, statistics)}", of_both
+        ),
         "statement": with_version(statement),
         "public": with_version(tables.headline(public)),
         "paired": with_version(tables.simulation_headline(paired), versions["paired"]),
-        "statistics": with_version(tables.simulation_headline(statistics), versions["statistics"]),
+        "statistics": with_version(tables.simulation_headline(statistics), of_both),
     }
     pages = {name: (root / name).read_text(encoding="utf-8") for name in ("README.md", _PAGE)}
     for name, content in blocks.items():

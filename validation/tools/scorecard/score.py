@@ -18,6 +18,7 @@ from fowtio.errors import CheckError, ModelError
 from fowtio.results.study_results import run_study
 from fowtio.study.study_file import Study, load
 from validation.tools.scorecard.references import pooled_statistics, read_reference
+from validation.tools.scorecard.wind import on_grid_of_references
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
 GROSS_ERROR = 15.0  # per cent; a larger error should come with a warning
@@ -72,7 +73,7 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
     simulated = load(study.path.with_name(STUDY)) if study.path.match(WITHOUT_DECK) else study
     references = [read_reference(simulated, case) for case in study.cases]
     try:
-        results = run_study(study)
+        results = run_study(on_grid_of_references(study))
         solved = {item.case.name: item for item in results.case_results}
         alerts = [(a.states, a.message, a.code) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:
@@ -100,12 +101,7 @@ def score_channels(model: pd.DataFrame, reference: pd.DataFrame) -> pd.DataFrame
     The error of the mean refers to |mean| + σ of the reference, and those of the extremes to the
     larger magnitude of both. The columns of both arguments are named as in `pooled_statistics`.
     """
-    model = model.reindex(reference.index)
-    extreme = reference[["maximum", "minimum"]].abs().max(axis=1)
-    scales = reference[["std", "del"]].assign(
-        mean=reference["mean"].abs() + reference["std"], maximum=extreme, minimum=extreme
-    )
-    scales = scales.clip(lower=_RESOLUTION * (reference["mean"].abs() + 1), axis=0) / 100
+    model, scales = model.reindex(reference.index), _scales(reference)
     out = reference[["unit"]].copy()
     for key in STATISTICS:
         out[f"{key}_openfast"], out[f"{key}_fowtio"] = reference[key], model[key]
@@ -118,6 +114,24 @@ def score_channels(model: pd.DataFrame, reference: pd.DataFrame) -> pd.DataFrame
     )
     out.insert(1, "verdict", verdict)
     return out
+
+
+def stored_reference(scores: pd.DataFrame) -> pd.DataFrame:
+    """Return the reference from which `score_channels` made the scores of one load case."""
+    reference = scores[["unit"]].assign(**{key: scores[f"{key}_openfast"] for key in STATISTICS})
+    scales = _scales(reference)
+    return reference.assign(
+        **{f"{key}_interval": scores[f"{key}_interval"] * scales[key] for key in TOLERANCES}
+    )
+
+
+def _scales(reference: pd.DataFrame) -> pd.DataFrame:
+    """Return the difference of each statistic that counts as one per cent."""
+    extreme = reference[["maximum", "minimum"]].abs().max(axis=1)
+    scales = reference[["std", "del"]].assign(
+        mean=reference["mean"].abs() + reference["std"], maximum=extreme, minimum=extreme
+    )
+    return scales.clip(lower=_RESOLUTION * (reference["mean"].abs() + 1), axis=0) / 100
 
 
 def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
@@ -154,7 +168,11 @@ def write_scores(scores: pd.DataFrame, path: Path) -> None:
 def read_scores(path: Path) -> pd.DataFrame:
     """Read a file of `write_scores`; raise ModelError if it is another table."""
     try:
-        return pd.read_csv(path, index_col=["case", "channel"], converters={"alerts": str})
+        return pd.read_csv(
+            path,
+            index_col=["case", "channel"],
+            converters=dict.fromkeys(("alerts", "warnings"), str),
+        )
     except ValueError as error:
         raise ModelError(f"{path}: expected a table of scores ({error})") from None
 

@@ -7,13 +7,17 @@ from dataclasses import replace
 from pathlib import Path
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.atomic import atomic_file, work_folder
+from fowtio.atomic import atomic_file, work_folder, write_file
 from fowtio.errors import ModelError
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.openfast.edit import map_rows, set_values
+from fowtio.formats.openfast.input import read_input
 from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.runs import Plan, record, run_all, write_runs
 from fowtio.progress import log
 from fowtio.study.study_file import Study
 from validation.tools.scorecard.references import (
+    REMADE,
     fingerprint,
     join_seeds,
     read_reference,
@@ -23,6 +27,7 @@ from validation.tools.scorecard.references import (
 
 TRANSIENT = 200.0  # s; the runs start near the mean position
 OUTPUT_STEP = 0.05  # s; resolves the second tower and blade modes
+_REMADE_DURATION = 1800.0  # s
 _MAX_STD_RATIO = 5.0  # between batches; stable records of the scorecard stay below 2
 _CLEARANCE = {"barge_5mw": 75.0}  # m; this rotor leaves a wind field of the default width
 
@@ -80,6 +85,39 @@ def complete_reference(
     run_all(runs, folder, program, jobs=jobs)
     for run in runs:
         store_record(study, case, record(folder, run))
+
+
+def remake_reference(study: Study, folder: Path, program: Path) -> Path:
+    """Run the only load case of a third-party study below `folder`, and return its record.
+
+    Its statistics are stored in `REMADE`. The deck gets the time step and the discretisation of the
+    scorecard's decks, but keeps short strips on its columns, for the short waves.
+    """
+    (case,) = study.cases
+    plan = replace(reference_plan(study.path.stem, case, 0, 1), duration=_REMADE_DURATION)
+    _, (run,) = write_runs(study, folder, plan)
+    main = folder / run.name / "main.fst"
+    files = read_input(main)
+    edits = {
+        main: {"DT": f"{OUTPUT_STEP:g}", "RhoInf": "1"},
+        files.file("EDFile"): {"BldNodes": "20"},
+    }
+    for path, values in edits.items():
+        write_file(path, set_values(path.read_text("utf-8"), values))
+    segments = read_deck(main).hydrodyn.members.segments  # type: ignore[union-attr]
+    strips = {member.name: "1" if member.pierces else "4" for member in segments}  # m
+
+    def divided(row: dict[str, str]) -> dict[str, str]:
+        return {"MDivSize": strips[row["MemberID"]]} if "MDivSize" in row else {}
+
+    hydrodyn = files.file("HydroFile")
+    write_file(hydrodyn, map_rows(hydrodyn.read_text("utf-8"), divided))
+    run_all([run], folder, program)
+    series = read_timeseries(record(folder, run))
+    reference = reduce_record(series, case, TRANSIENT).assign_attrs(source=series.description)
+    with atomic_file(REMADE / f"{study.path.stem}.nc") as temporary:
+        reference.drop_encoding().to_netcdf(temporary, engine="h5netcdf")
+    return record(folder, run)
 
 
 def store_record(study: Study, case: LoadCase, file: Path) -> None:

@@ -37,6 +37,7 @@ rows:
     accelerations differ.
 - not_modelled: YawDOF
   when: x and YawSpr <= 0
+  minor: not CompAero
   part: structure
   text: Without a yaw spring in ServoDyn or the study (YawSpr), the nacelle is locked to the tower top. In OpenFAST
     it turns freely.
@@ -106,6 +107,7 @@ rows:
   when: not GenDOF
 - not_modelled: RotSpeed
   when: x and not CompAero and (not CompServo or TimGenOn >= TMax)
+  minor: not WaveMod
   part: condition
   text: Nothing brakes the rotor, but it is taken to be at rest. The gyroscopic coupling of pitch
     and yaw is missing.
