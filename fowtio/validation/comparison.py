@@ -71,7 +71,6 @@ from fowtio.validation.replay.responses import (
 )
 from fowtio.validation.replay.start import LEAD_IN, after_lead_in, ringing
 from fowtio.validation.replay.transfer import TransferModel, slowest_period, transfer_model
-from fowtio.validation.replay.wave_grid import wave_grid_findings
 from fowtio.validation.results import (
     MEAN,
     NAN,
@@ -95,6 +94,7 @@ from fowtio.validation.uncertainty import (
     rotor_widths,
     sampling_figures,
 )
+from fowtio.validation.wave_grid import with_wave_grid_check
 from model.loads.fatigue import wohler_exponents
 from model.system.assemble import Modes
 from model.timeseries.errors import WHOLE_BAND, amplitude_error, log_error, peak, seen_by_record
@@ -381,9 +381,8 @@ def _compare_spectra(
                 log.warning(f"{reference.case} has no replay with quadratic drag, because {error}")
 
     small = {(c.channel, c.quantity) for c in validation.checks if c.negligible}
-    findings = check_records(model, records, small)
-    findings += wave_grid_findings(model, stationary, spectra, small)
-    return replace(validation, findings=validation.findings + findings)
+    findings = validation.findings + check_records(model, records, small)
+    return with_wave_grid_check(replace(validation, findings=findings), model, stationary, spectra)
 
 
 def _may_be_due_to_drag(check: Check) -> bool:

@@ -4,7 +4,10 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from tests.support import ROOT
 from validation.tools.scorecard import accuracy
+from validation.tools.scorecard.report import FOLDER
+from validation.tools.scorecard.score import read_scores
 
 SPAR, STORM = "spar_low", "spar_storm"
 VALUES = {"std_fowtio": 2.0, "del_fowtio": 4.0, "maximum_fowtio": 8.0, "minimum_fowtio": -1.0}
@@ -64,8 +67,24 @@ def test_a_value_that_a_study_cannot_give_is_a_miss(scores):
 
 
 def test_large_errors_and_lacking_load_cases_are_named(scores):
-    baseline, paired, _ = scores
+    _, paired, statistics = scores
     errors = accuracy.design_errors(*scores)
-    misses = accuracy.largest_misses(errors, baseline)
-    assert misses.rows == ((STORM, "YawBrMyp −50 %", "blade_stall"),)
+    for interval, mark in ((5.0, ""), (40.0, " (s)")):
+        hours = statistics.assign(warnings="blade_stall", std_interval=interval, del_interval=interval)
+        misses = accuracy.largest_misses(errors, hours)
+        assert misses.rows == ((STORM, f"YawBrMyp −50 %{mark}", "blade_stall"),)
     assert "`barge_storm`" in accuracy.lacking_cases(errors, paired)
+
+
+def test_the_warnings_name_every_large_error_and_are_mostly_true():
+    """The gates of the warnings, on the stored scores."""
+    baseline, paired, statistics = (
+        read_scores(ROOT / FOLDER / f"{name}.csv") for name in ("baseline", "paired", "statistics")
+    )
+    errors = accuracy.design_errors(baseline, paired, statistics)
+    unwarned = accuracy.unwarned_errors(errors, statistics)
+    assert len(unwarned) > 0
+    assert not unwarned.any()
+    assert accuracy.true_warnings(errors, statistics).mean() >= 2 / 3
+    silent = statistics.assign(warnings="")
+    assert accuracy.unwarned_errors(errors, silent).all()

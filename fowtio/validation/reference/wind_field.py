@@ -34,7 +34,7 @@ def record_settings(
 ) -> Settings:
     """Return the settings with the wind grid whose cells are closest to those of the records.
 
-    A coarse field lacks the small eddies, and so has lower DELs than the converged default. The
+    A coarse field lacks the small eddies, and so has other DELs than the converged default. The
     settings are unchanged in steady wind, and if the field of the records is unknown.
     """
     if not (case.wind_speed and case.turbulence):
@@ -66,11 +66,11 @@ def wind_grid_findings(prediction: LoadCaseResult) -> tuple[ChannelFinding, ...]
     text = f"the model has a spacing of {grid.mean_spacing:.3g} m (WindGrid {grid.points})"
     if settings.wind_grid is None:
         text += (
-            ", and that of the records is unknown; a coarser field has lower DELs, so give it as"
+            ", and that of the records is unknown; a coarser field has other DELs, so give it as"
             " GridSpacing in table REFERENCES"
         )
     elif grid.points < POINTS:
-        text += "; the finer default of fowtio run gives higher DELs of the nacelle"
+        text += ", which is coarser than the converged default of fowtio run"
     return (ChannelFinding(NOTE, "wind grid", text),)
 
 

@@ -62,9 +62,9 @@ def test_the_tilt_of_a_tension_leg_platform_counts_as_a_tower_mode(oc4_folder):
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("factor", "wind_speed", "severities"),
-    [(1.0, 18.0, []), (1.0, 7.5, ["info"]), (1.9, 18.0, ["warning"])],
+    [(1.0, 18.0, []), (1.0, 7.5, ["info"]), (1.9, 18.0, ["info"])],
 )
-def test_a_resonance_is_a_warning_at_rated_speed_only(controlled, factor, wind_speed, severities):
+def test_a_resonance_is_noted_where_the_rotor_meets_it(controlled, factor, wind_speed, severities):
     alerts = fowtio.analyse(stiffened(controlled, factor), [steady(wind_speed)], COARSE).alerts
     assert [a.severity for a in alerts if a.code == "tower_resonance"] == severities
 

@@ -223,9 +223,7 @@ def test_the_advised_wall_bears_the_stress(storm):
 
 
 @pytest.mark.parametrize(("state", "is_marked"), [("rated", True), ("storm", False)])
-@pytest.mark.parametrize(
-    ("code", "channel"), [("tower_resonance", "TwrBsMyt"), ("rare_offsets", "T[2]")]
-)
+@pytest.mark.parametrize(("code", "channel"), [("edgewise", "TwrBsMyt"), ("rare_offsets", "T[2]")])
 def test_a_deficit_marks_the_damage_only_of_load_cases_with_hours(
     lifetime, code, channel, state, is_marked
 ):
@@ -235,7 +233,7 @@ def test_a_deficit_marks_the_damage_only_of_load_cases_with_hours(
 
 
 @pytest.mark.parametrize(
-    ("code", "load_case"), [("tower_resonance", "semi_10mw_low"), ("taut_line", "semi_10mw_storm")]
+    ("code", "load_case"), [("rare_offsets", "barge_5mw_low"), ("taut_line", "semi_10mw_storm")]
 )
 def test_the_factor_on_a_del_covers_the_error_against_openfast(code, load_case):
     (deficit,) = (deficit for deficit in DEFICITS if code in deficit.codes)

@@ -10,16 +10,21 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.alerts import has_errors
 from fowtio.analysis.validity import REMEDIES
 from fowtio.errors import CheckError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.report.html import alerts_html
-from fowtio.results.checks import all_alerts, operating_point_alerts
+from fowtio.results.checks import all_alerts, operating_point_alerts, table_alerts
 from fowtio.results.checks.registry import CHECKS, run_checks
 from fowtio.study.building.operating_points import assemble_study
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices
 from model.environment.sea import breaking_height
+from model.system.limit_cycle import drag_damping_ratio
 from tests.support import ROOT
+from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
 
@@ -177,4 +182,58 @@ def test_a_warning_names_the_channels_that_miss_the_simulation(floater, case, co
     results = fowtio.analyse(model, [one for one in model.cases if one.name == case])
     (alert,) = (a for a in results.alerts if a.code in ("non_gaussian", "rare_offsets"))
     assert (alert.code, alert.severity) == (code, "warning")
-    assert all(name in alert.message for name in channels)
+    assert all(name in alert.message and name in alert.channels for name in channels)
+
+
+def serious(alerts):
+    return {alert.code for alert in alerts if alert.severity != "info"}
+
+
+def test_a_dummy_rotor_is_doubted_only_in_wind(oc4_folder):
+    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    dummy = model.with_value("rotor.hub_mass", 1.0)
+    windy = model.cases[0]
+    calm = replace(windy, wind_speed=0.0, turbulence=None)
+    assert "rotor_geometry" in serious(table_alerts(dummy, [windy]))
+    assert "rotor_geometry" not in serious(table_alerts(dummy, [calm]))
+
+
+@pytest.mark.reference("decks")
+@pytest.mark.parametrize("deck", ["dt1_digitwind/DT1.fst", "focal_c4/FOCAL_C4.fst"])
+def test_the_springs_of_a_basin_are_no_implausible_lines(deck):
+    alerts = fowtio.analyse(fowtio.build(SHARED / "decks" / deck)).alerts
+    assert not serious(alerts) & {"anchors", "line_properties", "mooring_lines"}
+    assert ("anchors", "info") in {(alert.code, alert.severity) for alert in alerts}
+
+
+@pytest.mark.parametrize(
+    ("damping_ratio", "drag", "severity"),
+    [
+        (-3e-4, "members", None),  # their drag in waves makes it stable
+        (-3e-4, "matrix", "info"),
+        (-3e-4, "none", "warning"),  # it grows by a third in an hour
+        (-0.02, "none", "error"),
+    ],
+)
+def test_a_motion_that_stays_small_withholds_no_statistics(trial, damping_ratio, drag, severity):
+    study = trial()
+    model = fowtio.build(study)
+    point = assemble_study(fowtio.load(study)).points[0]
+    k = point.modes.names.index("roll")
+    unit_damping = np.diag([0, 0, 0, 1.0, 0, 0])
+    needed = damping_ratio - point.modes.damping_ratio[k]
+    damping = unit_damping * needed / drag_damping_ratio(point.system, point.modes, k, unit_damping)
+    model = replace(model, additional=ConstantMatrices("roll", PLATFORM_DOFS, damping=damping))
+    if drag != "members":
+        quadratic = 4e10 * unit_damping * (drag == "matrix")
+        model = replace(model.scaled("drag.factor", 0.0), quadratic_damping=quadratic)
+    alerts = fowtio.analyse(model).alerts
+    assert next((a.severity for a in alerts if a.code == "unstable"), None) == severity
+    assert has_errors(alerts) == (severity == "error")
+
+
+def test_no_message_prints_infinity(oc4_folder):
+    adrift = replace(fowtio.build(oc4_folder / "oc4.fowt"), mooring=None)
+    alerts = fowtio.analyse(adrift, adrift.cases[:1]).alerts
+    assert "no_moorings" in serious(alerts)
+    assert not [alert.message for alert in alerts if re.search(r"\b(inf|nan)\b", alert.message)]

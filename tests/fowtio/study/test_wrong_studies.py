@@ -98,7 +98,7 @@ ElastoDyn_Tower | AdjTwMa | 0 | mass
 ElastoDyn_Tower | AdjFASt | 0.01 | refused
 ElastoDyn_Tower | AdjFASt | 1000 | tower
 ElastoDyn_Tower | AdjFASt | -1 | tower
-ElastoDyn_Blade | AdjBlMs | 10 | blade_masses
+ElastoDyn_Blade | AdjBlMs | 10 | rotor_mass
 ElastoDyn_Blade | AdjBlMs | -1 | mass
 ElastoDyn_Blade | AdjBlMs | 0 | mass
 oc4.fst | Gravity | 0 | refused
@@ -232,8 +232,8 @@ ElastoDyn_Tower | AdjTwMa | 0.001 | balance tower
 ElastoDyn_Tower | AdjFASt | 0.001 | refused
 ElastoDyn_Tower | AdjFASt | 10 | natural_period tower
 ElastoDyn_Tower | AdjSSSt | 0.1 | tower
-ElastoDyn_Blade | AdjBlMs | 0.001 | blade_masses
-ElastoDyn_Blade | AdjBlMs | 3 | blade_masses
+ElastoDyn_Blade | AdjBlMs | 0.001 | rotor_mass
+ElastoDyn_Blade | AdjBlMs | 3 | rotor_mass
 HydroDyn | WAMITULEN | 24 | refused
 HydroDyn | WAMITULEN | 0.5 | another_hull haskind
 HydroDyn | PtfmCOByt | 14 | balance mooring_lines offset refused

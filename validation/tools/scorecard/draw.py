@@ -16,6 +16,7 @@ import numpy as np
 
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
+from validation.tools.scorecard.wind import POINTS
 
 SEED = 28
 SEVERE_HS = {
@@ -76,8 +77,8 @@ def draw_load_cases(seed: int = SEED) -> dict[str, list[dict[str, Any]]]:
 
 
 def study_text(floater: str, deck: Path, seed: int = SEED) -> str:
-    """Return the study file of a floater: its deck and load cases, with default settings."""
-    values = {"deck": deck, "cases": draw_load_cases(seed)[floater]}
+    """Return the study file of a floater: its deck, load cases, and the records' wind grid."""
+    values = {"deck": deck, "cases": draw_load_cases(seed)[floater], "wind_grid": POINTS}
     return text_by_schema(STUDY_FILE, f"Scorecard: {floater}, load cases of seed {seed}", values)
 
 

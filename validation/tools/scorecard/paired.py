@@ -51,7 +51,7 @@ from validation.tools.scorecard.score import (
     stored_reference,
 )
 from validation.tools.scorecard.simulate import OUTPUT_STEP, reference_plan
-from validation.tools.scorecard.wind import field_axes, on_grid_of_references, veers_field
+from validation.tools.scorecard.wind import field_axes, veers_field
 
 RECORDS = FOLDER / "paired"
 TIME_STEP = 0.0125  # s; the mean yaw moment of AeroDyn 5.0.0 has an error that grows with it
@@ -89,7 +89,7 @@ def paired_cases(
     path, damping = copy / "tlp_5mw" / "HydroDyn.dat", np.diag([0, 0, _TLP_HEAVE_DAMPING, 0, 0, 0])
     write_file(path, set_matrix(path.read_text(), "AddBLin", damping))
     for path in sorted(copy.glob(f"*/{STUDY}")):
-        for case in (study := on_grid_of_references(fowtio.load(path))).cases:
+        for case in (study := fowtio.load(path)).cases:
             if only in (name := f"{path.parent.name}_{case.name}"):
                 yield name, study, case
 

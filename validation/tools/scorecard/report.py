@@ -20,8 +20,8 @@ BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
 VERSIONS = FOLDER / "versions.json"  # of the scores that continuous integration does not repeat
 _PAGE = "docs/validation/validation.md"
 _LIMITS = (
-    "The model predicts each load case from the deck, at default settings. It takes nothing from "
-    "the OpenFAST records.",
+    "The model predicts each load case from the deck, at default settings. It takes only the "
+    "resolution of the wind field from the OpenFAST records.",
     "The reference is another numerical model with the same input, not a measurement.",
     "The records are of finite length. A channel with a wide sampling interval can hold although "
     "its error is large.",

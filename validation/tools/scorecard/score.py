@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -18,7 +18,7 @@ from fowtio.errors import CheckError, ModelError
 from fowtio.results.study_results import run_study
 from fowtio.study.study_file import Study, load
 from validation.tools.scorecard.references import pooled_statistics, read_reference
-from validation.tools.scorecard.wind import on_grid_of_references
+from validation.tools.scorecard.wind import POINTS
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
 GROSS_ERROR = 15.0  # per cent; a larger error should come with a warning
@@ -72,8 +72,9 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
     """Analyse a study as `fowtio run` does, and score each of its load cases."""
     simulated = load(study.path.with_name(STUDY)) if study.path.match(WITHOUT_DECK) else study
     references = [read_reference(simulated, case) for case in study.cases]
+    settings = replace(study.settings, wind_grid=POINTS)  # third-party studies do not state it
     try:
-        results = run_study(on_grid_of_references(study))
+        results = run_study(replace(study, settings=settings))
         solved = {item.case.name: item for item in results.case_results}
         alerts = [(a.states, a.message, a.code) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:

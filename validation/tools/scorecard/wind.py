@@ -11,12 +11,10 @@ P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
 from __future__ import annotations
 
 import math
-from dataclasses import replace
 
 import numpy as np
 import scipy
 
-from fowtio.study.study_file import Study
 from model import fourier
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_field import WindField
@@ -24,14 +22,9 @@ from model.environment.wind_grid import CLEARANCE, WindGrid
 from model.turbine.structure.turbine import TurbineStructure
 
 _STEP = 0.1  # s
-POINTS = 17  # along each side of the grid around the rotor, as in the statistical references
+POINTS = 17  # along each side of the grid around the rotor, in all references of the scorecard
 _INCOHERENT = 1e-4  # nodes are independent where the coherence of neighbours is below this
 _LARGEST_DECAY = 50.0  # exponent of the coherence; arithmetic near underflow is slow
-
-
-def on_grid_of_references(study: Study) -> Study:
-    """Return a study with the wind grid of the scorecard's records."""
-    return replace(study, settings=replace(study.settings, wind_grid=POINTS))
 
 
 def field_axes(structure: TurbineStructure, clearance: float) -> tuple[np.ndarray, np.ndarray]:

@@ -7,18 +7,20 @@ Waves that span fewer than four cells lose much of their force, although they ex
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
 
+from fowtio.alerts import FAIL, WARNING, Alert, first_few
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck_sea
 from fowtio.formats.openfast.output import primary_file
 from fowtio.formats.series.channels import ERROR, ChannelFinding
 from fowtio.study.design_physics import major_strips
 from fowtio.validation.reference.records import Records
-from fowtio.validation.replay.record_checks import HINT
 from fowtio.validation.replay.transfer import TransferModel
+from fowtio.validation.results import SpectralValidation
 from model.environment.airy import wavenumber
 from model.loads.fatigue import single_moment_del, wohler_exponents
 from model.timeseries.estimation import Estimate
@@ -28,19 +30,38 @@ _SHORT_WAVE = 40.0  # m at full scale; four cells of the usual grids
 _SAME_RESPONSE, _LOST_RESPONSE = 0.2, 0.4  # relative differences in long and in short waves
 
 
-def wave_grid_findings(
-    model: TransferModel, records: Records, spectra: Estimate, small: set[tuple[str, str]]
-) -> tuple[ChannelFinding, ...]:
-    """Report the channels whose DEL the wave grid of the records lowers.
+def with_wave_grid_check(
+    comparison: SpectralValidation, model: TransferModel, records: Records, spectra: Estimate
+) -> SpectralValidation:
+    """Return a comparison that names the channels whose DEL the records' wave grid lowers.
 
-    The input files beside a record prove that. Without them, the `spectra` can only suggest it.
-    `small` holds the negligible (channel, quantity) pairs.
+    The input files beside a record prove that, and these channels then cannot pass. Without them,
+    the `spectra` can only suggest it for channels that do not pass anyway.
     """
     if major_strips(model.point.system.hydro) is None or not np.any(model.waves):
-        return ()
-    spacings = [spacing for spacing in map(_grid_spacing, records.files) if spacing is not None]
-    findings = _of_grid(model, np.max(spacings, axis=0)) if spacings else _of_raos(model, spectra)
-    return tuple(finding for finding in findings if (finding.subject, "std") not in small)
+        return comparison
+    if spacings := [
+        spacing for spacing in map(_grid_spacing, records.files) if spacing is not None
+    ]:
+        judged = {check.channel for check in comparison.checks if not check.negligible}
+        found = (f for f in _of_grid(model, np.max(spacings, axis=0)) if f.subject in judged)
+        return replace(comparison, findings=(*comparison.findings, *found))
+
+    doubtful = {check.channel for check in comparison.checks if check.verdict == FAIL}
+    shares = {name: share for name, share in _lost_responses(model, spectra) if name in doubtful}
+    if not shares:
+        return comparison
+    alert = Alert(
+        severity=WARNING,
+        code="reference_data",
+        message=f"In {comparison.case!r}, the records of {first_few(shares)} agree in long waves,"
+        f" but have only {100 * min(shares.values()):.0f} % of the model's response to waves"
+        f" shorter than {_SHORT_WAVE * model.time_scale**2:.2g} m, as on a coarse wave grid.",
+        remedy="Check NX and NY of SeaState, or keep the input files beside the records.",
+        states=(comparison.case,),
+        channels=tuple(shares),
+    )
+    return replace(comparison, alerts=(*comparison.alerts, alert))
 
 
 def interpolation_gain(cells: np.ndarray) -> np.ndarray:
@@ -86,13 +107,12 @@ def _of_grid(model: TransferModel, spacing: np.ndarray) -> Iterator[ChannelFindi
             yield ChannelFinding(ERROR, name, text)
 
 
-def _of_raos(model: TransferModel, spectra: Estimate) -> Iterator[ChannelFinding]:
-    """Yield a hint for each channel that follows long waves as the model does, but not short ones.
+def _lost_responses(model: TransferModel, spectra: Estimate) -> Iterator[tuple[str, float]]:
+    """Yield the channels that agree in long waves only, with their share of the model's response.
 
     A wrong resonance of the model can have the same effect, so this proves nothing.
     """
-    limit = _SHORT_WAVE * model.time_scale**2
-    is_short = _wavelengths(model) < limit
+    is_short = _wavelengths(model) < _SHORT_WAVE * model.time_scale**2
     if is_short.all() or not is_short.any():
         return
     depends = _del_losses(model, np.where(is_short, 0.0, 1.0)) > 2 * _NOTICEABLE
@@ -108,12 +128,7 @@ def _of_raos(model: TransferModel, spectra: Estimate) -> Iterator[ChannelFinding
 
     is_lost = depends & (np.abs(in_long - 1) < _SAME_RESPONSE) & (in_short < 1 - _LOST_RESPONSE)
     for k in np.flatnonzero(is_lost):
-        text = (
-            f"It agrees in long waves, but waves shorter than {limit:.2g} m cause only"
-            f" {100 * max(in_short[k], 0):.0f} % of the model's response. A coarse grid of SeaState"
-            " (NX, NY) has this effect; it is checked if the input files lie beside the record."
-        )
-        yield ChannelFinding(HINT, model.names[k], text)
+        yield model.names[k], max(in_short[k], 0.0)
 
 
 def _wavelengths(model: TransferModel) -> np.ndarray:
