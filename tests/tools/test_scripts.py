@@ -359,7 +359,7 @@ SHORT_FORMS = [
         writes=["tests/model/turbine/unsteady_aerofoils.csv"],
         openfast=True,
     ),
-    ShortForm("wind_grid semi_5mw/high", "semi_5mw/high, # points # # # # # # #", {"FINE": 21}),
+    ShortForm("wind_grid semi_5mw/high", "semi_5mw/high, # points # # # # # # # #", {"FINE": 21}),
     ShortForm(
         f"bench_fmu {OC4}/oc4_rigid_tower.fowt white_noise --openfast 15",
         "FMU through FMPy: # s, # times faster",

@@ -17,6 +17,7 @@ from validation.tools.tables import print_table
 
 FOLDER = Path(__file__).parents[1] / "scorecard"
 CHANNELS = ["TwrBsMyt", "TwrBsMxt", "YawBrMyp", "RootMyb1", "RootMxb1", "NcIMUTAxs", "NcIMUTAys"]
+CHANNELS += ["NcIMUTAzs"]  # no design channel, but the last to converge
 CASES = ["semi_5mw/high", "semi_15mw/high", "spar_5mw/low", "semi_22mw/low", "semi_15mw/storm"]
 COARSE, FINE = 17, 49
 
