@@ -123,12 +123,15 @@ class Peak(NamedTuple):
     error: float
 
 
-def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list[Peak]:
+def unresolved_peaks(
+    omega: NDArray, spectra: NDArray, tolerance: float, scale: NDArray | None = None
+) -> list[Peak]:
     """Return the peaks of spectra (channels, frequencies) that the grid integrates too coarsely.
 
     Near a resonance, 1/S is the parabola a ((ω - ω₀)² + b²), which is fitted to three values. A
     peak is returned if the relative error of its channel's variance exceeds the tolerance, the
-    largest first. A peak of several channels is returned once.
+    largest first. A peak of several channels is returned once. Where `scale` (channels,) is
+    positive, the error is relative to that variance instead.
     """
     # Find the local maxima. Each lies at omega[k + 1], between step[k] and step[k + 1].
     step = np.diff(omega)
@@ -148,7 +151,10 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
     # The error is relative to the variance m0 of the channel, or m2 of its rate if that is worse.
     error = top * _trapezoidal_error(a, b, spacing)
     m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
-    error /= np.maximum(np.minimum(m0, m2 / centre**2), 1e-200)
+    variance = np.minimum(m0, m2 / centre**2)
+    if scale is not None:
+        variance = np.where(scale[channel] > 0, scale[channel], variance)
+    error /= np.maximum(variance, 1e-200)
 
     # Maxima at the same or adjacent frequencies are one peak, which has their largest error.
     peaks: dict[int, Peak] = {}

@@ -18,6 +18,7 @@ from model.environment.rotor_wind import RotorSensitivity
 from model.environment.sea import SeaState, spectrum_edges
 from model.frequencies import Peak, frequency_grid, integration_weights, unresolved_peaks
 from model.loads.channels import ROTOR_CHANNELS, LinearOutputs
+from model.mooring.channels import is_tension
 
 MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
@@ -131,8 +132,15 @@ def response_peaks(
     """Return the unresolved peaks of the PSDs (..., channels, frequencies), by load case.
 
     The rotor channels are omitted, because their simulated spectra have peaks of sampling noise.
+    A line has many resonances of its own, which add small cycles. They change neither its damage
+    nor its extremes unless they matter for the largest variance of any tension.
     """
     spectra = excited_spectra(outputs, omega, spectra)
     spectra[..., np.isin(outputs.names, ROTOR_CHANNELS), :] = 0.0
     by_case = spectra.reshape(-1, *spectra.shape[-2:])
-    return [unresolved_peaks(omega, case_spectra, PEAK_TOLERANCE) for case_spectra in by_case]
+    of_lines = is_tension(outputs.names)
+    largest = (by_case[:, of_lines] @ integration_weights(omega)).max(axis=1, initial=0.0)
+    return [
+        unresolved_peaks(omega, case_spectra, PEAK_TOLERANCE, scale=of_lines * variance)
+        for case_spectra, variance in zip(by_case, largest, strict=True)
+    ]

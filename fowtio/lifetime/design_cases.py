@@ -116,7 +116,7 @@ class BinWidths:
             )
 
 
-class _PitchedRotor(NamedTuple):
+class PitchedRotor(NamedTuple):
     """What the DLCs take from a turbine with pitch control, in SI units."""
 
     rated_wind: float
@@ -152,7 +152,7 @@ def site_load_cases(
     ModelError
         A DLC is not available, or the return period is shorter than two sea states.
     """
-    rotor = _pitched_rotor(model) if model else None
+    rotor = pitched_rotor(model) if model else None
     _require_available(design_cases, has_shutdowns=rotor is not None)
     if model is not None:
         site = replace(site, hub_height=model.structure.hub_height)
@@ -196,7 +196,7 @@ def _require_available(design_cases: Collection[str], *, has_shutdowns: bool) ->
             )
 
 
-def _pitched_rotor(model: Model) -> _PitchedRotor | None:
+def pitched_rotor(model: Model) -> PitchedRotor | None:
     """Return the data that the shutdown DLCs need; None without pitch control or blade data."""
     turbine = model.turbines[-1] if model.closed_loop else None
     if not isinstance(turbine, ControlledTurbine) or model.aerodynamics is None:
@@ -204,7 +204,7 @@ def _pitched_rotor(model: Model) -> _PitchedRotor | None:
     rotor = turbine.rotor(model)
     if rotor.controller.pitch is None:
         return None
-    return _PitchedRotor(
+    return PitchedRotor(
         rated_wind=round(float(GenericTuning(rotor).rated_wind), 1),
         pitch_rate=min(rotor.controller.pitch.rate, _FASTEST_STOP),
         diameter=model.rotor.diameter,
@@ -313,7 +313,7 @@ def _wind_class(site: Site) -> str:
     return (site.wind_class or "i").upper()
 
 
-def _shutdowns(site: Site, rotor: _PitchedRotor) -> Iterator[LoadCase]:
+def _shutdowns(site: Site, rotor: PitchedRotor) -> Iterator[LoadCase]:
     """Yield a loss of the grid (2.3) and a stop (4.2) in a gust, and an emergency stop (5.1).
 
     Each occurs in the normal sea, at rated wind speed, 2 m/s below and above it, and at cut-out.

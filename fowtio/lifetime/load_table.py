@@ -176,10 +176,12 @@ def load_table(
     settings: Settings,
     ropes: Sequence[int] | None = None,
     work: Work | None = None,
+    further: Callable[[LoadTable], Sequence[LoadCase]] | None = None,
 ) -> LoadTable:
     """Analyse load cases as `analyse` does, with one operating point in memory at a time.
 
     With `ropes`, the indices of the fibre ropes, the table has what the mooring checks need.
+    `further` returns the load cases that are to follow, given the results of the first ones.
 
     Raises
     ------
@@ -189,7 +191,12 @@ def load_table(
         The model is implausible.
     """
     require_plausible(table_alerts(model, cases))
-    return table_of_rows(model, cases, settings, solve_rows(model, cases, settings, ropes, work))
+    rows = solve_rows(model, cases, settings, ropes, work)
+    table = table_of_rows(model, cases, settings, rows)
+    if not (further and (added := further(table))):
+        return table
+    rows += solve_rows(model, added, settings, ropes, work)
+    return table_of_rows(model, [*cases, *added], settings, rows)
 
 
 def table_of_rows(

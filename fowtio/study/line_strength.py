@@ -31,6 +31,8 @@ class LineSpecification:
         T-N curve N R^slope = constant, where R is the tension range over the MBL.
     fatigue_factor : float or None
         Design fatigue factor.
+    corrosion : float or None
+        Loss of the diameter of a steel line [mm per year].
     source : str
         Of these values, for the report.
 
@@ -47,6 +49,9 @@ class LineSpecification:
     slope: float | None = entry("Slope", _POSITIVE, "m of the T-N curve N R^m = K", None)
     constant: float | None = entry("K", _POSITIVE, "K of that curve", None)
     fatigue_factor: float | None = entry("DFF", _POSITIVE, "design fatigue factor", None)
+    corrosion: float | None = entry(
+        "Corrosion", number("mm/year", minimum=0), "loss of the diameter", None
+    )
     source: str = entry("Source", TEXT, "origin of the values", "given by the user")
 
     def __post_init__(self) -> None:

@@ -304,7 +304,7 @@ class DesignLimits:
         None,
     )
     air_gap_limit: float | None = entry(
-        "AirGapLimit", LENGTH, "smallest air gap below AirGapPoints, or the tower base", None
+        "AirGapLimit", number("m"), "smallest air gap below AirGapPoints, or the tower base", None
     )
     broken_offset_limit: float | None = entry(
         "BrokenOffsetLimit", LENGTH, "largest allowed offset with a broken line", None

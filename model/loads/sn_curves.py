@@ -9,6 +9,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
+MISALIGNMENT = 0.15  # between the plates of a girth weld, over their thickness
+INHERENT_MISALIGNMENT = {"D": 0.05}  # the part of it that an S-N curve includes, by detail
 MEGAPASCAL = 1e6
 
 
@@ -172,6 +174,14 @@ def thickness_factor(curve: SNCurve, thickness: float) -> float:
     return max(thickness / curve.reference_thickness, 1.0) ** curve.thickness_exponent
 
 
+def effective_thickness(thickness: float, weld_width: float) -> float:
+    """Return the thickness [m] that counts for the thickness effect of a butt weld.
+
+    Source: DNV-RP-C203, as implemented by OWI-Lab for Torque 2026.
+    """
+    return min(thickness, 0.014 + 0.66 * weld_width)
+
+
 def weld_concentration(
     thickness: float, diameter: float, weld_width: float, misalignment: float | None = None
 ) -> float:
@@ -188,6 +198,6 @@ def weld_concentration(
     misalignment : float, optional
         Offset δ between the plates [m], by default 0.15 of the thickness.
     """
-    offset = 0.15 * thickness if misalignment is None else misalignment
+    offset = MISALIGNMENT * thickness if misalignment is None else misalignment
     decay = np.exp(-0.91 * weld_width / np.sqrt((diameter - thickness) * thickness))
     return float(1 + 3 * offset / thickness * decay)

@@ -18,7 +18,7 @@ from itertools import cycle
 import numpy as np
 
 from model.mooring.system import MooringState
-from model.sizing.anchors import SAFETY, drag_anchor_mass, suction_pile_size
+from model.sizing.anchors import drag_anchor_mass, suction_pile_size
 from model.sizing.floater import MooredHull
 from model.sizing.hull import Plating
 from model.sizing.station_keeping import LineSection
@@ -201,7 +201,7 @@ def cost_items(
 
 
 def anchor_design_load(floater: MooredHull, loaded: MooringState, safety: float) -> float:
-    """Return the load [N] for which all anchors are sized: a factor times the largest tension."""
+    """Return the load [N] of the source thesis: a factor times the largest steady tension."""
     return safety * float(loaded.anchor_tension[floater.anchored].max())
 
 
@@ -209,11 +209,10 @@ def floater_cost(
     floater: MooredHull,
     sections: Sequence[LineSection],
     line_kind: str,
-    loaded: MooringState,
+    capacity: float,
     *,
     anchor: str = "drag",
     soil: str = "mk5_very_soft_clay",
-    safety: float = SAFETY,
     prices: Prices | None = None,
     layout: PlateLayout | None = None,
 ) -> tuple[CostItem, ...]:
@@ -227,12 +226,10 @@ def floater_cost(
         The sections of one leg, from the anchor to the fairlead, or those of all lines.
     line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
         The kind of mooring system.
-    loaded : MooringState
-        The lines under the load for which the anchors are sized.
+    capacity : float
+        Ultimate holding capacity of each anchor [N].
     soil : str
         A key of `DRAG_SOILS` or `PILE_SOILS`. Piles that replace drag anchors stand in soft clay.
-    safety : float
-        Factor on the largest anchor tension [-].
     prices : Prices, optional
         Unit prices; by default those of the source thesis.
     layout : PlateLayout, optional
@@ -240,7 +237,6 @@ def floater_cost(
     anchor : {"drag", "pile"}
         Tendons and taut legs pull upwards, so they have suction piles in any case.
     """
-    capacity = anchor_design_load(floater, loaded, safety)
     if anchor == "drag" and line_kind not in ("tendon", "taut"):
         anchor_mass = drag_anchor_mass(capacity, soil)
     else:

@@ -13,6 +13,8 @@ from model.conventions import weight_stiffness
 from model.dynamics.rigid_body import RigidBody
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.sizing.hull import Ballast, Hull
+from model.turbine.structure.matrices import rotor_nacelle
+from model.turbine.structure.turbine import TurbineStructure
 
 _TRIM_TOLERANCE = 0.02  # m by which the centre of mass may lie beside where it should
 _TENDON_SLOPE = 0.2  # span over height; a steeper line is a tendon
@@ -28,6 +30,17 @@ class TurbineMass:
     mass: float
     height: float
     forward: float = 0.0
+
+
+def tower_and_top_mass(structure: TurbineStructure) -> TurbineMass:
+    """Return the mass of tower, nacelle and rotor, with its centre."""
+    tower, top = structure.tower, rotor_nacelle(structure)
+    height = tower.base_height + tower.station * tower.length
+    moment = np.trapezoid(tower.mass_density * height, height)
+    mass = float(top.mass + tower.mass)
+    centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
+    forward = top.mass * top.centre[0] / mass
+    return TurbineMass(mass=mass, height=float(centre), forward=float(forward))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -19,7 +19,7 @@ from scipy.optimize import brentq, linprog
 
 from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
-from model.hydro.strip.shape import MemberShape, Solids, unit_stiffness
+from model.hydro.strip.shape import MemberShape, Solids, between, unit_stiffness
 from model.reuse import cached_property
 
 STEEL_DENSITY = 7850.0  # kg/m³
@@ -206,12 +206,45 @@ class Hull:
         """Air-gap points (points, 3): tops of round columns, corners of rectangular ones [m]."""
         points = []
         for column in self.columns:
-            above = [m.end for m in self.members if np.array_equal(m.start, column.end)]
-            top = above[-1] if above else column.end  # another member may continue the column
-            x, y = np.array(column.sides or (0.0, 0.0)) / 2  # a round column has no `sides`
-            corners = dict.fromkeys([(x, y), (-x, y), (-x, -y), (x, -y)])  # one, if it is round
-            points += [top + [*corner, 0.0] for corner in corners]
-        return np.array(points)
+            top = self._top_segment(column)
+            a, b = top.size[1] / 2 if top.sides else (0.0, 0.0)
+            corners = dict.fromkeys([(a, b), (-a, b), (-a, -b), (a, -b)])  # one, if it is round
+            points += [top.end + np.array(corner) @ top.frame[:2] for corner in corners]
+        if not points and self.tower_base is not None:  # all members at the surface are inclined
+            points = [self.tower_base]
+        return np.reshape(points, (-1, 3)).round(6) + 0.0
+
+    def _top_segment(self, member: Member) -> Member:
+        """Return the highest of the upright members that continue one."""
+        above = (m for m in self.members if m.upright and np.allclose(m.start, member.end))
+        return self._top_segment(following) if (following := next(above, None)) else member
+
+    def seat_width(self, base: NDArray) -> float:
+        """Return the largest diameter [m] of a tower at a point (3,) that the hull supports.
+
+        The tower stands on the highest upright member below it, or else on the beams that meet
+        there. The result is infinite if the hull has neither.
+        """
+        seats = []
+        for member in (m for m in self.members if not m.hole):
+            local = member.frame @ (base - member.start)
+            along = np.clip(local[2] / member.length, 0.0, 1.0)
+            size = between(member.size, along)
+            if member.upright and local[2] > 0:
+                offset = np.abs(local[:2]) if member.sides else np.hypot(*local[:2])
+                seats.append((min(member.end[2], base[2]), float((size - 2 * offset).min())))
+            elif not member.upright and np.linalg.norm(base - member.points(along)) < size.max():
+                seats.append((-np.inf, float(size[0])))
+        _, width = max((seat for seat in seats if seat[1] > 0), default=(0.0, np.inf))
+        return width
+
+    def surface(self, corners: int) -> NDArray:
+        """Return the closed surface (triangles, 3, 3) [m], with polygons in place of circles."""
+        # The normals of a hole point into it.
+        panels = np.vstack([m.panels(corners)[:, :: -1 if m.hole else 1] for m in self.members])
+        triangles = np.vstack([panels[:, [0, 1, 2]], panels[:, [0, 2, 3]]])
+        edges = triangles[:, 1:] - triangles[:, :1]
+        return triangles[np.cross(edges[:, 0], edges[:, 1]).any(axis=1)]
 
     @property
     def draft(self) -> float:

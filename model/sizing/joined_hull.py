@@ -26,6 +26,7 @@ from model.sizing.solids import (
     WELD,
     below,
     exposed_fraction,
+    grown,
     hollow,
     inside,
     solid,
@@ -158,6 +159,10 @@ class JoinedHull(Hull):
     def touches(self, point: NDArray, margin: float) -> bool:
         """Return whether a point (3,) lies in a member, or within a margin [m] of one."""
         return bool(inside(self.members, point[None], margin)[0])
+
+    def surface(self, corners: int) -> NDArray:
+        """Return the closed surface (triangles, 3, 3) [m], with polygons in place of circles."""
+        return triangles(united(solid(grown(member, WELD), corners) for member in self.members))
 
     @cached_property
     def _submerged(self) -> tuple[NDArray, NDArray]:

@@ -28,6 +28,7 @@ from model.sizing.station_keeping import LineSection
 REST, RESPONSE, LIFE, VERDICT = range(4)
 LIVES = ("tower_life_utilisation", "line_life_utilisation")
 SLACK, BALLAST_RESERVE, CONTROLLER_MARGIN = "slack_utilisation", "ballast_reserve", "loop_margin"
+TOWER_FIT = "tower_fit"
 LINEARITY, STALL = "motion_utilisation", "stall_utilisation"
 CRITERIA = {
     "tower_life_utilisation": "Tower fatigue life",
@@ -39,6 +40,7 @@ CRITERIA = {
     "heel_utilisation": "Heel",
     "acceleration_utilisation": "Nacelle acceleration",
     "air_gap_utilisation": "Air gap",
+    "stability_utilisation": "Intact stability",
     "resonance_utilisation": "Frequency margin",
     SLACK: "Slack of a line",
     LINEARITY: "Motions within the linear model",
@@ -66,6 +68,10 @@ class AnalysedDesign(Protocol):
     @property
     def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items of the foundation."""
+
+    @property
+    def tower_fit(self) -> float:
+        """Diameter of the tower base over the width of the member below it."""
 
     @property
     def anchor_design_load(self) -> float:
@@ -218,6 +224,9 @@ QUANTITIES = {
     ),
     BALLAST_RESERVE: _rest(
         "reserve of the tanks for draft and trim", "-", lambda d, _: d.floater.ballast.reserve
+    ),
+    TOWER_FIT: _rest(
+        "diameter of the tower base over the width below it", "-", lambda d, _: d.tower_fit
     ),
     "ballast_mass": _rest("mass of the ballast", "t", lambda d, _: d.floater.ballast_mass),
     "metacentric_height": _rest(

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, TypeVar
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.hydro.strip.shape import MemberShape, between
+from model.hydro.strip.shape import CORNERS, MemberShape, between
 
 if TYPE_CHECKING:
     from manifold3d import Manifold
@@ -35,11 +35,11 @@ def hollow(member: Shape, wall: float) -> Shape:
     return member.resized(np.maximum(member.size - 2 * wall, WELD))
 
 
-def solid(member: MemberShape) -> Manifold:
+def solid(member: MemberShape, corners: int = CORNERS) -> Manifold:
     """Return the solid of a member. A circle becomes a polygon of the same area."""
     from manifold3d import Manifold
 
-    return Manifold.hull_points(np.unique(member.panels().reshape(-1, 3), axis=0))
+    return Manifold.hull_points(np.unique(member.panels(corners).reshape(-1, 3), axis=0))
 
 
 def united(solids: Iterable[Manifold]) -> Manifold:

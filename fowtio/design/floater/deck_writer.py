@@ -46,8 +46,8 @@ from model.sizing.rope_moorings import SEGMENT
 from model.sizing.station_keeping import LineSection
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.tower import Tower
-from model.turbine.structure.tube import tube_of
 
+CHAIN_CORROSION = 0.4  # mm of the diameter in a year, a usual allowance
 _MAX_SEGMENTS = 20  # of a line in MoorDyn
 WHITE_NOISE = {  # the first load case of a study; 2 m²/Hz over 0.195 Hz
     "name": "white_noise",
@@ -73,8 +73,6 @@ _FLOATING = {
     "MooringFile": '"MAP.dat"',
 }
 _COMPONENTS = {"chain": "studless_chain", "wire": "spiral_strand_wire", "polyester": "polyester"}
-# Diameter and wall [m] of towers whose mass is not that of the usual density (NREL/TP-5000-76773)
-_TOWER_BASES = {"iea15mw": (10.0, 0.083)}
 _DRIFT_SEA = SeaState(significant_height=6.0, peak_period=10.0)  # in which the drag is linearised
 _DRIFT = 30.0  # m that the grid of the wave kinematics reaches beyond the hull
 
@@ -118,13 +116,14 @@ def write_study(
         "low_frequency_excitation": model.options.low_frequency_excitation,
         **({"wave_drift": "members"} if model.drift_members else {}),
         "line_strength": _strength_rows(model, sections),
+        "air_gap_points": tuple(map(tuple, hull.deck_points)),
         **values,
         "cases": cases,
     }
     # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
     if hull.family == "barge" or any(member.sides for member in hull.members):
         contents.setdefault("hull", Path("hull.toml"))
-    if (tube := _tower_base(model, turbine)) is not None:
+    if (tube := _tower_base(turbine, model.tower)) is not None:
         contents["tower_tube"] = tube
     if isinstance(rating := turbine.controller, RotorSchedule):  # the deck's is unknown
         contents |= {"rated_power": rating.rated_power, "rated_speed": rating.rated_speed}
@@ -138,7 +137,7 @@ def as_if_written(
 ) -> Model:
     """Return a model with a `study` that has the strengths which `write_study` would state."""
     rows = tuple(line_specification(line=0, **row) for row in _strength_rows(model, sections))
-    if (tube := _tower_base(model, turbine)) is not None:
+    if (tube := _tower_base(turbine, model.tower)) is not None:
         study = replace(study, parts=replace(study.parts, tower_tube=tube))
     source = Source(
         study=replace(study, line_strength=rows),
@@ -147,17 +146,14 @@ def as_if_written(
         original=model,
         load_cases=study.cases,
     )
-    return replace(model, source=source)
+    return replace(model, source=source, designed_hull=hull if study.reballast else None)
 
 
-def _tower_base(model: Model, turbine: Turbine) -> np.ndarray | None:
-    """Return diameter and wall [m] at the base; None for the tower of a user's deck."""
-    if not model.tower.material and turbine.name in _TOWER_BASES:
-        return np.array(_TOWER_BASES[turbine.name])
-    if not model.tower.material and turbine.deck is not None:
+def _tower_base(turbine: Turbine, tower: Tower) -> np.ndarray | None:
+    """Return diameter and wall [m] at the base of its `tower`; None for that of a user's deck."""
+    if not tower.material and turbine.deck is not None:
         return None
-    tube = tube_of(model.tower)
-    return np.array([tube.diameter[0], tube.wall[0]]).round(9)
+    return np.array(replace(turbine, structure=replace(turbine.structure, tower=tower)).base_tube)
 
 
 def _strength_rows(model: Model, sections: Sequence[LineSection]) -> list[dict[str, Any]]:
@@ -174,6 +170,7 @@ def _strength_rows(model: Model, sections: Sequence[LineSection]) -> list[dict[s
             "component": _COMPONENTS[section.kind],
             "diameter": round(section.diameter, 6),
             "breaking_load": round(section.breaking_load / 1e3, 1),
+            "corrosion": CHAIN_CORROSION if section.kind == "chain" else None,
             "source": COMPONENTS[_COMPONENTS[section.kind]].source,
         }
         for section, lines in numbers.items()

@@ -13,6 +13,7 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside, safe_name, write_file
+from fowtio.cache import input_key, memory_cached
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_coefficients
 from fowtio.design.floater.deck_writer import write_study
@@ -42,8 +43,9 @@ from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
+from model.sizing.anchors import SAFETY
 from model.sizing.components import ROPES
-from model.sizing.cost import CostItem, floater_cost, tower_cost
+from model.sizing.cost import CostItem, anchor_design_load, floater_cost, tower_cost
 from model.sizing.floater import MooredHull, float_hull
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.turbine.control.schedule import RotorSchedule
@@ -54,6 +56,7 @@ from model.turbine.structure.turbine import platform_matrices
 COEFFICIENTS = ("quick", "bem", "database")
 APPROXIMATE = "with approximate hydrodynamic coefficients"
 """Ends the title of a study, and so that of its reports, unless a panel method gave them."""
+WIDEST_TOWER = 1.01  # over the width of its seat; diameters are rounded, or estimated from a mass
 _MAX_HEEL = np.radians(10.0)
 _NOTABLE_OFFSET = 1.0  # m
 _LOWEST_DECK, _USUAL_DECK = 5.0, 10.0  # m; a tower with a lower base was made for land
@@ -96,8 +99,24 @@ class NewStudy:
     @cached_property
     def hydro(self) -> HydroCoefficients:
         """Hydrodynamic coefficients of the hull."""
-        source = self.source or partial(quick_coefficients, **self.hull.water)
-        return source(self.platform.hull)
+        hull, water = self.platform.hull, self.hull.water
+        if self.source:
+            return self.source(hull)
+        # In a search, many designs differ only in their tower or their moorings.
+        compute = partial(quick_coefficients, hull, **water)
+        return memory_cached("quick coefficients", input_key(hull, water), compute, count=4)
+
+    @property
+    def seat_width(self) -> float:
+        """Largest diameter of a tower that the member below it supports [m]."""
+        structure = self.turbine.structure
+        base = np.append(structure.reference_point[:2], structure.tower.base_height)
+        return self.platform.hull.seat_width(base)
+
+    @property
+    def tower_fit(self) -> float:
+        """Diameter of the tower base over the `seat_width`."""
+        return self.turbine.base_tube[0] / self.seat_width
 
     @property
     def heel(self) -> float:
@@ -117,7 +136,8 @@ class NewStudy:
     def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items at the default prices, with anchors for the steady load."""
         moorings = self.moorings
-        floater = floater_cost(self.platform, moorings.sections, moorings.kind, self.loaded_lines)
+        capacity = anchor_design_load(self.platform, self.loaded_lines, SAFETY)
+        floater = floater_cost(self.platform, moorings.sections, moorings.kind, capacity)
         return (*floater, tower_cost(tube_of(self.turbine.structure.tower)))
 
     @property
@@ -127,17 +147,28 @@ class NewStudy:
 
     @property
     def alerts(self) -> tuple[Alert, ...]:
-        """Warnings that the floater, or its controller, is unstable in wind."""
-        if can_have_legs(self.hull) or not (missing := self._missing_yaw_stiffness):
-            return self.tuning_alerts
-        alert = Alert(
-            severity=WARNING,
-            code="margin",
-            message="In wind, roll and yaw may be unstable, because the given moorings lack"
-            f" {missing / 1e6:.0f} MN m/rad of yaw stiffness.",
-            remedy="Move the fairleads outwards, or raise the pretension.",
-        )
-        return (alert, *self.tuning_alerts)
+        """Warnings that the tower does not fit, or that floater or controller is unstable."""
+        return (*self._fit_alerts(), *self._yaw_alerts(), *self.tuning_alerts)
+
+    def _fit_alerts(self) -> Iterator[Alert]:
+        if self.tower_fit > WIDEST_TOWER:
+            yield Alert(
+                severity=WARNING,
+                code="margin",
+                message=f"The tower base of {self.turbine.base_tube[0]:.3g} m is wider than the"
+                f" member below it, which supports {self.seat_width:.3g} m.",
+                remedy="Widen that member, or give a narrower tower in the table [tower].",
+            )
+
+    def _yaw_alerts(self) -> Iterator[Alert]:
+        if not can_have_legs(self.hull) and (missing := self._missing_yaw_stiffness):
+            yield Alert(
+                severity=WARNING,
+                code="margin",
+                message="In wind, roll and yaw may be unstable, because the given moorings lack"
+                f" {missing / 1e6:.0f} MN m/rad of yaw stiffness.",
+                remedy="Move the fairleads outwards, or raise the pretension.",
+            )
 
     @property
     def notes(self) -> tuple[str, ...]:

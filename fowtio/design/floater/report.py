@@ -50,7 +50,7 @@ def new_document(new: NewStudy) -> Document:
         summary=[
             rows,
             *_tank_rows(tanks),
-            Rows("Cost at the default prices", cost_rows),
+            Rows("Cost at the default prices, with anchors for the steady load", cost_rows),
             Bullets("Notes", new.notes),
         ],
         closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],

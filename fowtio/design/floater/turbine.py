@@ -26,7 +26,7 @@ from fowtio.resources import case_folder
 from fowtio.study.rating import deck_rating
 from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
 from model.reuse import cached_property, shared_results
-from model.sizing.floater import MooredHull, TurbineMass, float_hull
+from model.sizing.floater import MooredHull, TurbineMass, float_hull, tower_and_top_mass
 from model.sizing.hull import Hull
 from model.sizing.lines import LineType, spread_mooring
 from model.turbine.aero.aerodynamics import Aerodynamics
@@ -42,14 +42,15 @@ from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.linearisation.table import TurbineTable, turbine_at
 from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.matrices import rotor_nacelle
 from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.tube import TowerTube, with_tube
+from model.turbine.structure.tube import TowerTube, tube_of, with_tube
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, mounted
 
 _AIR_DENSITY = 1.225  # kg/m³
 _CONTROL_STEP = 0.05  # s; DT of an exported deck, at which OpenFAST calls the controller
 _WINDS = np.arange(6.0, 25.01, 0.1)  # m/s
+# Diameter and wall [m] of towers whose mass is not that of the usual density (NREL/TP-5000-76773)
+_TOWER_BASES = {"iea15mw": (10.0, 0.083)}
 MATRICES = "turbine.json"
 TURBINES = {
     "nrel5mw": ("oc4_deepcwind", "NREL 5 MW"),
@@ -103,14 +104,16 @@ class Turbine:
     @cached_property
     def mass(self) -> TurbineMass:
         """The mass of tower, nacelle and rotor, with its centre."""
-        structure = with_controls(self.structure, self.dampers)
-        tower, top = structure.tower, rotor_nacelle(structure)
-        height = tower.base_height + tower.station * tower.length
-        moment = np.trapezoid(tower.mass_density * height, height)
-        mass = float(top.mass + tower.mass)
-        centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
-        forward = top.mass * top.centre[0] / mass
-        return TurbineMass(mass=mass, height=float(centre), forward=float(forward))
+        return tower_and_top_mass(with_controls(self.structure, self.dampers))
+
+    @property
+    def base_tube(self) -> tuple[float, float]:
+        """Diameter and wall [m] at the tower base, known or else from its mass and stiffness."""
+        tower = self.structure.tower
+        if not tower.material and self.name in _TOWER_BASES:
+            return _TOWER_BASES[self.name]
+        tube = tube_of(tower)
+        return round(float(tube.diameter[0]), 9), round(float(tube.wall[0]), 9)
 
     def mounted(self, base: np.ndarray, tube: TowerTube | None = None) -> Turbine:
         """Return the turbine with its tower base at a point (3,) [m], and with another tower."""

@@ -1,4 +1,4 @@
-"""Archive of evaluated designs, saved after every generation so that a search can resume."""
+"""Archive of evaluated designs, saved as they are finished so that a search can resume."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Archive:
     path : Path or None
         History file.
     part : int or None
-        Number of designs after which it is written; None for once per generation.
+        Number of designs that are evaluated before it is written; None for all that are asked for.
     indices, designs : (N, v) and (N, d) array
         Grid indices and dimensions.
     generations : list of array
@@ -76,8 +76,7 @@ class Archive:
             part = np.array(new[k : k + size])
             designs = self.space.designs(part)
             self._add(part, designs, self.evaluate(designs))
-            if self.part:
-                self.save()
+            self.save()
         self.evaluated += len(new)
         design_rows = np.array([self.row_by_design[k] for k in keys], dtype=int)
         self.visited.update(design_rows.tolist())

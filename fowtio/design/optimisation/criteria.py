@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import solve_operating_points
+from fowtio.lifetime.directions import turned
 from fowtio.lifetime.fatigue import bounds
 from fowtio.lifetime.fatigue.bounds import at_worst, widened
 from fowtio.lifetime.fatigue.deficits import DEFICITS
@@ -102,9 +103,14 @@ def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
     return found | {SLACK: np.fromiter(slack, float)}
 
 
-def first_basis(cases: Sequence[LoadCase], rated_wind: float) -> SearchBasis:
-    """Choose load cases before any is solved: for fatigue, at the largest thrust, and storms."""
-    if len(cases) <= _FEW:
+def first_basis(
+    cases: Sequence[LoadCase], rated_wind: float, headings: Sequence[float] = ()
+) -> SearchBasis:
+    """Choose load cases before any is solved: for fatigue, at the largest thrust, and storms.
+
+    `headings` [rad] are those in which the verdict repeats its governing load cases.
+    """
+    if len(cases) <= _FEW and not headings:
         return SearchBasis(cases=tuple(cases), is_complete=True)
     # The damage grows at least with the cube of the wind speed, wave height and wave steepness.
     conditions = [
@@ -116,9 +122,9 @@ def first_basis(cases: Sequence[LoadCase], rated_wind: float) -> SearchBasis:
 
     severe = [case for case in cases if case.safety and not (case.shutdown or case.hours)]
     if operating := list(filter(produces_power, severe)):
-        chosen.append(
-            min(operating, key=lambda c: (abs(c.wind_speed - rated_wind), -c.wave_height))
-        )
+        rated = min(operating, key=lambda c: (abs(c.wind_speed - rated_wind), -c.wave_height))
+        # If a line lies upwind, the next heading is between two, where the offset is largest.
+        chosen += [rated, *(turned(rated, heading) for heading in headings[:1])]
     # The blades stall differently at the two ends of the range of yaw errors.
     for ordered in (severe, severe[::-1]) if severe else ():
         chosen.append(max(ordered, key=lambda case: (case.wave_height, case.safety >= NORMAL)))
@@ -142,6 +148,9 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
         for values in _by_case(loads).values()
         if values.max() > _CRITICAL
     ]
+    if loads.moorings and loads.moorings.anchors:  # their design tension enters the cost
+        case = max(loads.moorings.anchors, key=lambda anchor: anchor.tension).case
+        governing += [] if case.shutdown else [case]
     failed = curable_failures(loads)[:1]
     earlier = [case for case in basis.cases if not case.hours]
     by_name = {c.name: replace(for_extremes(c), hours=0.0) for c in (*earlier, *governing, *failed)}

@@ -83,6 +83,8 @@ class Design:
     ----------
     dimensions : dict
         In the units of the optimisation file.
+    verified_loads : FatigueStudy or None
+        Its loads in all load cases, if it is a winner.
     results : dict
         By the name of the load case.
     """
@@ -94,6 +96,7 @@ class Design:
     options: Options
     settings: Settings
     basis: SearchBasis
+    verified_loads: FatigueStudy | None = None
     results: dict[str, LoadCaseResult] = field(default_factory=dict, init=False)
     mean_moorings: dict[str, MooringState] = field(default_factory=dict, init=False)
 
@@ -127,6 +130,7 @@ class Design:
             cases=self.basis.cases,
             settings=self.settings,
             options=self.options,
+            reballast=self.foundation.proposal is not None,
         )
         hull, sections = self.floater.hull, self.foundation.sections
         return as_if_written(self.model, hull, self.turbine, sections, study)
@@ -164,7 +168,9 @@ class Design:
 
     def value(self, quantity: str) -> float:
         """Return "quantity" or "quantity:case" in the unit of the reports, with any factor."""
-        return quantity_value(self, quantity) * self.basis.factors.get(quantity, 1.0)
+        is_exact = quantity == "cost" and self.verified_loads is not None
+        factor = 1.0 if is_exact else self.basis.factors.get(quantity, 1.0)
+        return factor * quantity_value(self, quantity)
 
     def statistics(self, case: str) -> Statistics:
         """Return the statistics of all channels and resultants."""
@@ -216,14 +222,24 @@ class Design:
         return float(peaks[0])
 
     @property
-    def anchor_design_load(self) -> float:
-        """The load for which the anchors of the `cost_items` are sized."""
-        return anchor_design_load(self.floater, self._loaded_lines, self.study.cost.safety)
+    def tower_fit(self) -> float:
+        """Diameter of the tower base over the width below it; NaN without a hull file."""
+        return self.foundation.proposal.tower_fit if self.foundation.proposal else np.nan
 
-    @property
-    def _loaded_lines(self) -> MooringState:
+    @cached_property
+    def anchor_design_load(self) -> float:
+        """The load for which the anchors of the `cost_items` are sized.
+
+        With a hull file, it is the design tension of the verdict, unless the steady load of the
+        source thesis is larger.
+        """
         proposal, case = self.foundation.proposal, self.study.cost_case
-        return proposal.loaded_lines if proposal and not case else self.moorings(case)
+        loaded = proposal.loaded_lines if proposal and not case else self.moorings(case)
+        steady = anchor_design_load(self.floater, loaded, self.study.cost.safety)
+        if proposal is None or not any(case.safety for case in self.basis.cases):
+            return steady
+        moorings = (self.verified_loads or self.lifetime).moorings
+        return max([steady, *(anchor.tension for anchor in (moorings.anchors if moorings else ()))])
 
     @cached_property
     def cost_items(self) -> tuple[CostItem, ...]:
@@ -233,10 +249,9 @@ class Design:
             self.floater,
             self.foundation.sections,
             self.foundation.line_kind,
-            self._loaded_lines,
+            self.anchor_design_load,
             anchor=file.anchor,
             soil=file.soil,
-            safety=file.safety,
             prices=file.prices,
             layout=file.layout,
         )
@@ -263,8 +278,12 @@ class Design:
         return dict(zip(statistics.names, dels, strict=True))
 
     def damage(self) -> float:
-        """Return the fatigue damage at the worst point of the tower, as `loads` gives it."""
+        """Return the fatigue damage at the worst point of the tower.
+
+        It is that of `loads`, but the hulls of the source thesis have its rule for the welds.
+        """
         settings = with_section(fatigue_settings(self.study), self._with_study)
+        settings = replace(settings, thesis_weld=self.study.hull is None)
         return float(max(s.damage.total.max() for s in tower_stations(self.loads, settings)))
 
     def energy_cost(self) -> float:

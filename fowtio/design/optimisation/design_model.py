@@ -42,8 +42,6 @@ class SearchEffort:
     ----------
     chunk : int
         Designs in one task. It is constant, so results do not depend on the number of processes.
-    saved_after : int or None
-        Designs after which the history is saved; None for once per generation.
     changed : int
         Variables in which a neighbour of the local search differs.
     steps : int
@@ -55,7 +53,6 @@ class SearchEffort:
     """
 
     chunk: int
-    saved_after: int | None
     changed: int
     steps: int
     keeps_sensitivity: bool
@@ -156,7 +153,6 @@ class DesignModel(ABC):
         study = f"{name}.fowt"
         with atomic_folder(folder) as temporary:
             values = self._study_values(temporary)
-            values["air_gap_points"] = tuple(map(tuple, hull.deck_points))
             write_study(
                 model,
                 hull,

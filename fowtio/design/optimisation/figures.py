@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import replace
 
 import numpy as np
 import scipy
@@ -38,7 +37,7 @@ _WIDTH = 440.0  # of two panels in a row [px]
 def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing]:
     """Yield all figures of an optimisation."""
     for name, stage in result.stages.items():
-        if stage.stage.method != "grid" and stage.archive.feasible.any():
+        if stage.stage.method != "grid":
             yield evolution(result, name)
         if len(stage.front):
             yield pareto(result, name)
@@ -46,43 +45,59 @@ def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing
 
 
 def evolution(result: OptimisationResult, name: str) -> Drawing:
-    """Return the objectives and dimensions of the best feasible design of every generation."""
+    """Return the objectives and dimensions of the designs tried, and of the best feasible ones."""
     archive = result.stages[name].archive
     objectives = result.stages[name].stage.objectives
+    # Each objective and each dimension has a panel.
+    histories = {_with_unit(objective): archive.value(objective) for objective in objectives}
+    for d, (dimension, length_unit) in enumerate(result.dimensions.items()):
+        heading = f"{dimension_label(dimension)} [{length_unit}]".removesuffix(" []")
+        histories[heading] = archive.designs[:, d]
+
+    # A design is drawn in the first generation that has it.
+    first_generation = np.zeros(len(archive.violation))
+    for number, members in reversed(list(enumerate(archive.generations, start=1))):
+        first_generation[members] = number
     curves: dict[str, list[Curve]] = defaultdict(list)
+    for title, values in histories.items():
+        for text, inside, colour in (
+            ("infeasible", ~archive.feasible, ORANGE),
+            ("feasible", archive.feasible, GREY),
+        ):
+            is_drawn = inside & (first_generation > 0) & np.isfinite(values)
+            x, y = first_generation[is_drawn], values[is_drawn]
+            dots = Curve(x=x, y=y, label=text, colour=colour, marker="circle", width=3)
+            curves[title] += [dots] if is_drawn.any() else []
     for k, objective in enumerate(objectives):
         # The archive row of the best design in each generation; None if none is feasible.
         bests = [archive.best(objective, members) for members in archive.generations]
         generations = 1 + np.flatnonzero([row is not None for row in bests])
         rows = [row for row in bests if row is not None]
-        # Each objective and each dimension of these designs has a panel.
-        histories = {_with_unit(n): archive.value(n, rows) for n in objectives}
-        for d, (dimension, length_unit) in enumerate(result.dimensions.items()):
-            heading = f"{dimension_label(dimension)} [{length_unit}]".removesuffix(" []")
-            histories[heading] = archive.designs[rows, d]
-        for title, values in histories.items():
-            line = Curve(
-                x=generations,
-                y=values,
-                label=f"least {name_in_sentence(objective)}",
-                **line_style(k),
+        text = f"least {name_in_sentence(objective)}"
+        for title, values in histories.items() if rows else ():
+            curves[title].append(
+                Curve(x=generations, y=values[rows], label=text, **line_style(2 * k))
             )
-            curves[title] += [line, replace(line, marker="circle", width=4)]
 
     step = "Design" if result.stages[name].stage.method == "cobyla" else "Generation"
     count = max(len(archive.generations), 2)
-    x = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label=step)
+    steps = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label=step)
     panels = [
         single_panel(
-            title, drawn, x, linear_axis(np.hstack([c.y for c in drawn]), zero=False), width=_WIDTH
+            title,
+            drawn,
+            steps,
+            linear_axis(np.hstack([c.y for c in drawn]), zero=False),
+            width=_WIDTH,
         )
         for title, drawn in curves.items()
+        if drawn
     ]
     return Drawing(
         name=f"evolution_{name}",
         group=name,
         title=f"Stage {name}: the search",
-        caption=f"Objectives and dimensions of the best feasible design after each {step.lower()}.",
+        caption=f"The designs tried, and the best feasible one after each {step.lower()}.",
         figure=Chart(panels=panels, columns=2),
     )
 

@@ -14,11 +14,19 @@ from joblib import cpu_count, effective_n_jobs
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.design.bem.sources import HEADINGS, bem_coefficients
-from fowtio.design.floater.from_hull import NewStudy, initial_cases, propose_study, write_gains
+from fowtio.design.floater.from_hull import (
+    WIDEST_TOWER,
+    NewStudy,
+    initial_cases,
+    propose_study,
+    write_gains,
+)
 from fowtio.design.optimisation.criteria import SearchBasis, first_basis
 from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
+from fowtio.design.tuning.tune import Targets
 from fowtio.lifetime.design_cases import site_load_cases
+from fowtio.lifetime.directions import further_headings
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.load_cases import NORMAL, produces_power
 from fowtio.study.design_physics import has_slow_drift
@@ -26,6 +34,7 @@ from fowtio.study.hull.file import changed_hull
 from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings
 from model.reuse import cached_property
+from model.sizing.floater import has_tendons
 from model.sizing.hull import Hull
 from model.sizing.quantities import (
     BALLAST_RESERVE,
@@ -34,6 +43,7 @@ from model.sizing.quantities import (
     LIVES,
     SLACK,
     STALL,
+    TOWER_FIT,
     Constraint,
 )
 
@@ -53,6 +63,8 @@ class HullFileDesigns(DesignModel):
     ----------
     gains : mapping
         Those that differ from the turbine's controller, by ROSCO's names.
+    targets : Targets or None
+        Those of the tuning that gave these gains.
     verified_basis : SearchBasis or None
         From the last design that was verified.
     checks_loop : bool
@@ -63,13 +75,14 @@ class HullFileDesigns(DesignModel):
 
     hull_file: Path
     gains: Mapping[str, np.ndarray] = field(default_factory=dict)
+    targets: Targets | None = None
     verified_basis: SearchBasis | None = None
     checks_loop: bool = False
     bem_folder: Path | None = None
 
     # A design in closed loop takes seconds.
     effort = SearchEffort(
-        chunk=1, saved_after=8, changed=1, steps=1, keeps_sensitivity=True, starts_at_reference=True
+        chunk=1, changed=1, steps=1, keeps_sensitivity=True, starts_at_reference=True
     )
 
     @cached_property
@@ -91,7 +104,9 @@ class HullFileDesigns(DesignModel):
         if self.verified_basis is not None:
             return self.verified_basis
         model = self._reference[1].model(self.options)
-        return first_basis(self.design_cases(model), self.turbine.rated_wind)
+        cases = self.design_cases(model)
+        headings = further_headings(model, self.study.site, cases)
+        return first_basis(cases, self.turbine.rated_wind, headings)
 
     def design_cases(self, model: Model) -> tuple[LoadCase, ...]:
         """Return all load cases of the verdict: those of the site, or else those of the study."""
@@ -110,7 +125,8 @@ class HullFileDesigns(DesignModel):
         study, basis = self.study, self.basis
         floats = Constraint(quantity=BALLAST_RESERVE, relation=">=", limit=0.0)
         stable = Constraint(quantity=CONTROLLER_MARGIN, relation=">=", limit=_LEAST_MARGIN)
-        always = (floats, stable) if self.checks_loop else (floats,)
+        fits = Constraint(quantity=TOWER_FIT, relation="<=", limit=WIDEST_TOWER)
+        always = (floats, fits, stable) if self.checks_loop else (floats, fits)
         if not study.must_pass:
             return always
         has_life = any(case.hours for case in basis.cases) and not basis_alerts(basis.cases)
@@ -122,7 +138,8 @@ class HullFileDesigns(DesignModel):
             "offset_utilisation": study.limits.offset_limit,
             "heel_utilisation": study.limits.heel_limit,
             "acceleration_utilisation": study.limits.acceleration_limit,
-            "air_gap_utilisation": study.limits.air_gap_limit,
+            "air_gap_utilisation": True,
+            "stability_utilisation": not has_tendons(self._reference[1].floater.mooring),
             "resonance_utilisation": study.frequency_margin
             and any(map(produces_power, basis.cases)),
         }

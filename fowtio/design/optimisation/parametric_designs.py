@@ -73,12 +73,7 @@ class ParametricDesigns(DesignModel):
 
     names = DIMENSIONS
     effort = SearchEffort(
-        chunk=25,
-        saved_after=None,
-        changed=2,
-        steps=3,
-        keeps_sensitivity=False,
-        starts_at_reference=False,
+        chunk=25, changed=2, steps=3, keeps_sensitivity=False, starts_at_reference=False
     )
 
     @cached_property

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 import numpy as np
 
 from fowtio.alerts import FAILED, INFO, WARNING, Alert, by_severity, with_count
-from fowtio.analysis.load_case import LoadCase
 from fowtio.design.optimisation import tables
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.design import Design
@@ -130,7 +129,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             of_run = [*shown.loads.alerts, *_verdict_alerts(shown)]
         else:
             of_run = [*all_alerts(design.model, design.analyse(cases))]
-        for alert in (*of_run, *_overloaded_anchors(design, cases)):
+        for alert in of_run:
             remedy = alert.remedy
             if "FreqFile" in remedy and design.settings.frequencies:
                 remedy = "If these channels matter, extend or refine the bands of FREQUENCIES."
@@ -138,7 +137,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
                 alerts.append(replace(alert, message=prefix + alert.message, remedy=remedy))
 
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
-    alerts.sort(key=lambda alert: alert.code not in ("margin", "anchor_load"))
+    alerts.sort(key=lambda alert: alert.code != "margin")
     return by_severity(alerts)
 
 
@@ -152,24 +151,6 @@ def _verdict_alerts(shown: Shown) -> Iterator[Alert]:
         failed = [row.name.lower() for row in shown.loads.criteria.values() if row.result == FAILED]
         message = f"The design fails its verdict: {', '.join(failed) or 'unstable controller'}."
         yield Alert(severity=WARNING, code="no_design", message=message)
-
-
-def _overloaded_anchors(design: Design, cases: Sequence[LoadCase]) -> Iterator[Alert]:
-    """Yield a warning if the anchors, which are sized by a mean load, do not hold a maximum."""
-    ratios = {case.name: design.value(f"anchor_use:{case.name}") for case in cases}
-    if overloaded := tuple(name for name in ratios if ratios[name] > 1):
-        worst = max(overloaded, key=ratios.__getitem__)
-        design_load = design.anchor_design_load / 1e3
-        yield Alert(
-            severity=WARNING,
-            code="anchor_load",
-            message=f"The expected maximum anchor tension in {worst!r} is {ratios[worst]:.2f} "
-            f"times the design load of {design_load:.0f} kN, so the anchors are too small and too "
-            "cheap.",
-            remedy="Raise the anchors' safety factor in the cost file, or add the constraint "
-            f"anchor_use:{worst} <= 1.",
-            states=overloaded,
-        )
 
 
 def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, list[Table]]:
@@ -236,6 +217,7 @@ def _cards(result: OptimisationResult) -> list[Card]:
         for objective in stage.stage.objectives:
             reference = result.reference_values.get(objective)
             values = stage.archive.value(objective, stage.selected)
+            values[stage.selected == stage.shown] = stage.value(objective)
             value_ends = values.min(), values.max()
             # Equal ends of a range are written once.
             change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in value_ends))
@@ -323,7 +305,8 @@ def _cost(shown: Shown) -> dict[str, dict]:
 
 def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:
     a = stage.archive
-    values = _values(dict(zip(a.names, a.values[row], strict=True)))
+    row_values = map(stage.value, a.names) if row == stage.shown else a.values[row]
+    values = _values(dict(zip(a.names, row_values, strict=True)))
     return {**_dimensions(result, a.designs[row]), "values": values}
 
 
@@ -378,7 +361,7 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
 
 def _constraint(constraint: Constraint, stage: StageResult) -> dict:
     """Return a constraint with the value and the margin of a design, in SI for the JSON file."""
-    name, value = constraint.quantity, float(stage.archive.value(constraint.quantity, stage.shown))
+    name, value = constraint.quantity, stage.value(constraint.quantity)
     return {
         "quantity": name,
         "relation": constraint.relation,

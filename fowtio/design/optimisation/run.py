@@ -12,6 +12,7 @@ from tempfile import TemporaryDirectory
 from uuid import uuid4
 
 import numpy as np
+from joblib import cpu_count, effective_n_jobs
 
 from fowtio.alerts import ERROR, Alert
 from fowtio.atomic import path_inside, remove_file, safe_name
@@ -28,7 +29,7 @@ from fowtio.errors import CheckError, ModelError
 from fowtio.progress import RESULT, Progress, entry_point, log, prefixed, silenced
 from fowtio.study.optimisation import ConstraintEntry, OptimisationStudy, Stage
 from model.describe import brief_repr
-from model.sizing.quantities import CRITERIA, LIFE, QUANTITIES, Constraint, level_of
+from model.sizing.quantities import CRITERIA, LIFE, QUANTITIES, TOWER_FIT, Constraint, level_of
 from model.sizing.space import DesignSpace
 
 MAX_PICKS = 12
@@ -91,6 +92,12 @@ class StageResult:
         values = partial(self.archive.values_of, self.stage.objectives)
         return int(self.picks[ideal_distance(values(self.picks), values(self.front)).argmin()])
 
+    def value(self, quantity: str) -> float:
+        """Return a quantity of that design, from its verification if that has it."""
+        if self.verification and quantity in self.verification.values:
+            return self.verification.values[quantity]
+        return float(self.archive.value(quantity, self.shown))
+
     @property
     def passes(self) -> bool:
         """Whether that design keeps the constraints of the file, and passes any verification."""
@@ -98,9 +105,13 @@ class StageResult:
 
     @property
     def violations(self) -> list[str]:
-        """The constraints of the file that the verified design violates, in words."""
+        """The constraints beside the verdict that the verified design violates, in words."""
         values = self.verification.values if self.verification else {}
-        own = (c for c in self.constraints if c not in self.model.constraints)
+        own = (
+            c
+            for c in self.constraints
+            if c not in self.model.constraints or c.quantity == TOWER_FIT
+        )
         pairs = ((c, values.get(c.quantity, np.nan)) for c in own if values)
         return [c.reason(value) for c, value in pairs if c.excess(value)]
 
@@ -279,6 +290,11 @@ class _Searches:
     done: dict[str, StageResult]
     reference_values: Mapping[str, float]
 
+    @property
+    def _workers(self) -> int:
+        """How many chunks of designs the `mapper` may evaluate at a time."""
+        return 1 if self.mapper is map else max(effective_n_jobs(None), cpu_count())
+
     def verified(self, model: HullFileDesigns, start: np.ndarray) -> StageResult:
         """Search and verify in turns; return the best round that passes, or else the last."""
         rounds = [self._verified_round(model, start, number=1)]
@@ -293,7 +309,7 @@ class _Searches:
                 break
         objective = self.stage.objectives[0]
         passing = (result for result in rounds if result.passes)
-        best = min(passing, key=lambda r: float(r.archive.value(objective, r.shown)), default=None)
+        best = min(passing, key=lambda result: result.value(objective), default=None)
         return replace(best or rounds[-1], rounds=tuple(rounds))
 
     def _verified_round(
@@ -303,13 +319,15 @@ class _Searches:
         with prefixed(f"round {number}"):
             result = self.one_round(model, start, number)
             winner = result.archive.designs[result.shown]
-            own = [constraint.quantity for constraint in self.constraints]
-            # Later winners lie near the first. New gains would only spoil the factors.
-            check = verify(model, self.stage.name, winner, self.history, own, retune=number == 1)
+            names = ["cost", TOWER_FIT, *(constraint.quantity for constraint in self.constraints)]
+            # Gains that were tuned for the start or an earlier winner stay while they have margin.
+            retune = number == 1 and model.targets is None
+            check = verify(model, self.stage.name, winner, self.history, names, retune=retune)
+            result = replace(result, verification=check)
             objective, verdict = self.stage.objectives[0], check.verdict
-            value = result.archive.value(objective, result.shown)
+            value = result.value(objective)
             log.log(RESULT, f"{objective} {value:.4g}. {verdict.title} {verdict.reason}")
-        return replace(result, verification=check)
+        return result
 
     def one_round(self, model: DesignModel, start: np.ndarray, number: int = 1) -> StageResult:
         """Search the space from the grid indices `start`."""
@@ -322,7 +340,7 @@ class _Searches:
             space=space,
             names=tuple(names),
             evaluate=lambda x: evaluate(model, x, names, constraints, self.mapper, is_local),
-            part=model.effort.saved_after,
+            part=model.effort.chunk * self._workers,
             digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
             path=self.history and path_inside(self.history, _history_name(stage, number)),
             replaces_other=number > 1,  # a longer first round has another winner

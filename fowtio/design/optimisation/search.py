@@ -248,7 +248,6 @@ def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
             break
         row = best
         log.info(f"local search: {objective} {archive.value(objective, row):.5g}")
-    archive.save()
     return row
 
 
@@ -273,7 +272,6 @@ def polish_front(
             archive, objectives, np.append(front, _neighbours(archive, new, moves))
         )
         log.info(f"front of {len(front)} designs after the neighbours of {len(tried)}")
-    archive.save()
     return front
 
 

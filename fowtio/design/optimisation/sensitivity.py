@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -128,6 +128,8 @@ def findings_of(result: OptimisationResult) -> Findings:
         else:
             kind = "optimum" if is_feasible or stage.passes else "closest design"
         design = stage.model.design(stage.archive.designs[stage.shown])
+        if stage.verification:
+            design = replace(design, verified_loads=stage.verification.loads)
         shown[name] = Shown(
             label=f"{name}, {kind}", analysed=design, verification=stage.verification
         )
@@ -222,7 +224,7 @@ def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constrain
 
     def binds(c: Constraint) -> bool:
         values = np.array([value for s in moved for value in s.of(c.quantity)])
-        is_near = c.slack(stage.archive.value(c.quantity, stage.shown)) <= NEAR
+        is_near = c.slack(stage.value(c.quantity)) <= NEAR
         return bool(is_near or np.any(c.excess(values[np.isfinite(values)]) > 0))
 
     return tuple(filter(binds, stage.constraints))

@@ -18,7 +18,7 @@ from fowtio.design.optimisation.tables import (
     percent,
     variable_label,
 )
-from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, level_of, split_name
+from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, TOWER_FIT, level_of, split_name
 
 OF_THESIS = (
     "These searches have the model and the constraints of the source thesis, and not the design"
@@ -61,7 +61,7 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
 def active_limits(stage: StageResult) -> list[str]:
     """Return the constraints and the bounds of variables at which a stage's design lies."""
     short = {name: lowered(text) for name, text in CRITERIA.items()}
-    short[BALLAST_RESERVE] = "ballast for draft and trim"
+    short |= {BALLAST_RESERVE: "ballast for draft and trim", TOWER_FIT: "width below the tower"}
     active = [short.get(c.quantity) or lowered(bound(c)) for c in binding(stage, ())]
     for variable, index in zip(
         stage.space.variables, stage.archive.indices[stage.shown], strict=True
@@ -129,15 +129,15 @@ def assumptions(result: OptimisationResult) -> list[str]:
     anchor_load = "their load under the largest thrust, with current and wave drift"
     if study.cost_case:
         anchor_load = f"the load at the mean offset of load case {study.cost_case}"
+    anchor_load = f"{study.cost.safety:g} times {anchor_load}"
+    if study.hull:
+        anchor_load = f"their design tension in the verdict, but at least by {anchor_load}"
     common = [
         (
             "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
             "horizontal direction, and tensions are the largest of all lines."
         ),
-        (
-            f"Anchors are sized by {study.cost.safety:g} times {anchor_load};"
-            f" prices are those of {study.cost.path.name}."
-        ),
+        f"Anchors are sized by {anchor_load}; prices are those of {study.cost.path.name}.",
     ]
     if not isinstance(result.model, HullFileDesigns):
         return [*_of_parametric(result), *common]
@@ -149,7 +149,6 @@ def assumptions(result: OptimisationResult) -> list[str]:
         *common,
         "The search has approximate hydrodynamic coefficients. The verdict has "
         + ("those of Capytaine." if study.coefficients == "bem" else "them too; see Coefficients."),
-        "It is not checked that the tower fits onto the member on which it stands.",
     ]
 
 

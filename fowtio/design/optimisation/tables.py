@@ -52,6 +52,7 @@ _LABELS = {
     "extreme_pitch": "Pitch, expected maximum",
     "tension_use": "Maximum tension over MBL",
     "anchor_use": "Anchor maximum over design load",
+    "tower_fit": "Tower base over the width below it",
     "frequency_margin": "Tower frequency margin",
     "equivalent_moment": "Tower-base moment, DEL",
     "equivalent_tension": "Tension, DEL",
@@ -207,9 +208,9 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     rows = []
     for constraint in stage.constraints:
         quantity = constraint.quantity
-        value = stage.archive.value(quantity, stage.shown)
+        value = stage.value(quantity)
         limit = _SIGNS[constraint.relation], unit(quantity), constraint.limit
-        rows.append((label(quantity), *limit, value, margin(constraint, float(value))))
+        rows.append((label(quantity), *limit, value, margin(constraint, value)))
 
     heads = columns(
         f"Constraint | Bound | Unit | Limit [{ROW}] | {shown.label} [{ROW}] | Margin [%:.1f]"
@@ -217,7 +218,7 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     title, note = f"Stage {name}: constraints", "Margin in per cent of the limit."
     if stage.verification:
         note += (
-            " These are the estimates of the search, with the largest effect of known deficits. A"
+            " The values are those of the verdict, with the largest effect of known deficits. A"
             " margin or a damping is scaled so that it is 1 at its limit."
         )
     return Table(
@@ -255,9 +256,7 @@ def rounds_table(result: OptimisationResult, name: str) -> Table:
         "Round [:.0f]": np.arange(len(rounds)) + 1.0,
         "Designs [:.0f]": [float(len(r.archive.violation)) for r in rounds],
         **dimension_cells(np.array([check.dimensions for check in checks]), result.dimensions),
-        **quantity_cells(
-            stage.stage.objectives, lambda n: [r.archive.value(n, r.shown) for r in rounds]
-        ),
+        **quantity_cells(stage.stage.objectives, lambda n: [r.value(n) for r in rounds]),
         "Largest utilisation [:.2f]": [max(utilisations(c.loads).values()) for c in checks],
         "Verdict": [VERDICTS[check.verdict.result] for check in checks],
     }

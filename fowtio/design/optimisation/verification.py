@@ -17,7 +17,7 @@ from fowtio.design.optimisation.criteria import governing_basis, utilisations
 from fowtio.design.optimisation.design import fatigue_settings
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.tuning.report import outcome
-from fowtio.design.tuning.tune import discon_path, tune
+from fowtio.design.tuning.tune import Targets, discon_path, tune
 from fowtio.errors import FowtioError
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
 from fowtio.lifetime.streaming import Work
@@ -56,8 +56,8 @@ class TunedStudy:
 class Verification:
     """The design verdict of the `study` of some `dimensions` (d,), as `fowtio loads` gives it.
 
-    `values` holds its utilisations in all load cases, and the other constrained quantities with its
-    final controller and coefficients.
+    `values` holds its utilisations and its cost in all load cases, and the other constrained
+    quantities with its final controller and coefficients.
     """
 
     dimensions: np.ndarray
@@ -125,6 +125,7 @@ def verify(
             work=Work(folder=path_inside(history, "load_cases")),
         )
     design = replace(study.designs, bem_folder=study.bem_folder).design(dimensions)
+    design = replace(design, verified_loads=loads)
     values = {name: quantity_value(design, name) for name in quantities if name not in CRITERIA}
     values |= utilisations(loads)
     return Verification(dimensions=dimensions, study=study, loads=loads, values=values)
@@ -147,27 +148,31 @@ def tuned_study(
     folder = path_inside(history, "candidates", f"{key:.12}")
     writer = replace(designs, bem_folder=path_inside(folder, "bem")) if with_bem else designs
     path = writer.export(name, dimensions, path_inside(folder, "study"))
-    task = partial(_controller, may_tune=designs.study.tune, retune=retune)
+    task = partial(_controller, may_tune=designs.study.tune, retune=retune, start=designs.targets)
     with workers(1) as run:  # in this process, whose threads use all cores
         (stored,) = run(task, [path], [path_inside(folder, "controller.npz")])
     margin, note = float(stored.pop("margin")), str(stored.pop("note"))
+    targets = Targets(*stored.pop("targets").tolist()) if "targets" in stored else designs.targets
     write_gains(path, stored)
-    tuned = replace(designs, gains={**designs.gains, **stored})
+    tuned = replace(designs, gains={**designs.gains, **stored}, targets=targets)
     return TunedStudy(
         path=path, designs=tuned, margin=margin, note=note, bem_folder=writer.bem_folder
     )
 
 
-def _controller(study: Path, *, may_tune: bool, retune: bool) -> dict[str, np.ndarray]:
-    """Return the "margin" of a study's controller, a "note", and any new gains by their names."""
+def _controller(
+    study: Path, *, may_tune: bool, retune: bool, start: Targets | None
+) -> dict[str, np.ndarray]:
+    """Return the "margin" of a study's controller, a "note", and any new gains and "targets"."""
     try:
         model = tuning_model(study)
         may_tune = may_tune and discon_path(model) is not None
-        tuning = tune(model, search=may_tune and retune)
+        tuning = tune(model, search=may_tune and retune, start=start)
         if may_tune and not retune and tuning.before.margin < LEAST_MARGIN:
-            tuning = tune(model)
+            tuning = tune(model, start=start)
     except FowtioError as error:
         note = f"the controller could not be checked. {error}"
         return {"margin": np.array(np.nan), "note": np.array(note)}
     trial = tuning.after or tuning.before
-    return {"margin": np.array(trial.margin), "note": np.array(outcome(tuning)), **trial.gains}
+    found = {"margin": trial.margin, "note": outcome(tuning), "targets": trial.targets}
+    return {name: np.array(x) for name, x in (found | dict(trial.gains)).items() if x is not None}

@@ -323,7 +323,9 @@ def _drag_damping(results: Sequence[LoadCaseResult], speed: float) -> np.ndarray
     return np.zeros((6, 6)) if nearest is None else nearest.response.drag_damping
 
 
-def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase]) -> list[Trial]:
+def _search(
+    evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase], known: Targets | None
+) -> list[Trial]:
     """Return the trials of a constrained minimisation of the DEL by linear approximations.
 
     The overspeed is limited in the load cases of the DEL and in the `critical` ones.
@@ -331,6 +333,7 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
 
     The `margin` and `overspeed` of `limits` are the constraints. A decay is the rate ζ ω [1/s] of
     the rotor speed mode. The search ends near its constraints, so _RESERVE tightens them.
+    It starts from the targets that are `known` to suit a similar floater, or else from a guess.
     """
     trials: list[Trial] = []
     corner = evaluator.pitch_frequency
@@ -381,6 +384,11 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
         )
 
     start = np.zeros(len(Targets._fields))
+    if known is not None:
+        decays = np.array([known.zeta, known.zeta_cut_out]) * known.omega
+        ratios = known.omega / omega, *decays / first_decay, known.corner / corner
+        feedback = known.feedback / (evaluator.usual_feedback or 1.0)
+        start = np.append(np.log(ratios), feedback - 1)
     descend(start, _TRIALS)
     # The margin of an unstable loop does not lead towards stability. A slow loop with the same
     # proportional gain is the remedy for an unstable surge, so the search begins again there.
@@ -394,13 +402,13 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
     return trials
 
 
-def _with_best_trial(evaluator: _Evaluator, tuning: Tuning) -> Tuning:
+def _with_best_trial(evaluator: _Evaluator, tuning: Tuning, start: Targets | None) -> Tuning:
     """Search for gains, and return the tuning with the trial that is best in all load cases."""
     before = tuning.before
     cases = list(before.responses)
     # The rotor is usually fastest at cut-out, or where it is with the given controller.
     critical = [max(cases, key=lambda case: case.wind_speed), before.fastest_case]
-    candidates = [before, *_search(evaluator, tuning, critical)]
+    candidates = [before, *_search(evaluator, tuning, critical, start)]
     # Trials rank by margin, then overspeed, then DEL. Their `responses` hold the load cases solved
     # so far. Further load cases can only worsen a trial, so only the leader needs all of them.
     while len((best := min(candidates, key=tuning.rank)).responses) < len(cases):
@@ -419,6 +427,7 @@ def tune(
     feedback: float | None = None,
     corner: float | None = None,
     search: bool = True,
+    start: Targets | None = None,
     margin: float = 0.1,
     overspeed: float = 1.2,
     wind_speeds: Sequence[float] = (),
@@ -447,6 +456,8 @@ def tune(
     search : bool
         Without `omega` and `zeta`, whether the five parameters above are searched for the lowest
         DEL of the tower-base moment.
+    start : Targets, optional
+        Where that search begins, such as `after.targets` of the tuning of a similar floater.
     margin, overspeed : float
         Required modulus margin, and limit of the rotor speed over the rated speed.
     wind_speeds : sequence of float
@@ -522,7 +533,7 @@ def tune(
         feedback = evaluator.usual_feedback if feedback is None else feedback
         after = evaluator.trial(Targets(omega, zeta, feedback, corner, zeta_cut_out or zeta))
         return replace(tuning, after=_with_responses(after, checked_cases))
-    return _with_best_trial(evaluator, tuning) if search else tuning
+    return _with_best_trial(evaluator, tuning, start) if search else tuning
 
 
 def _tuning_cases(

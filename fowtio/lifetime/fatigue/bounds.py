@@ -47,8 +47,8 @@ def utilisations(
 
     points = enumerate(model.options.extras.air_gap_points, start=1)
     heights = {f"RelElev{k}": height for k, (_, _, height) in points if height > 0}
-    if settings.air_gap_limit and heights:
-        needed = statistics.select(list(heights)).maximum + settings.air_gap_limit
+    if heights:
+        needed = statistics.select(list(heights)).maximum + (settings.air_gap_limit or 0.0)
         found[AIR_GAP] = (needed / list(heights.values())).max(axis=1)
 
     if strengths and model.mooring:

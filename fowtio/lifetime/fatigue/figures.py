@@ -17,6 +17,7 @@ from fowtio.report.chart import (
     BLUE,
     DASHED,
     FULL,
+    GREY,
     HALF,
     INK,
     ORANGE,
@@ -39,6 +40,7 @@ from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import tower_moments
 from model.loads.resultants import BASE_MOMENT
 from model.mooring.channels import upper_tensions
+from model.sizing.stability import IntactStability
 
 _WIND_SPEED = "Wind speed at the hub [m/s]"
 _HEIGHT = "Height above still water [m]"
@@ -60,10 +62,41 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
         yield from _over_wind_speed(study, study.by_wind_speed)
     if len(study.stations) > 1 or study.has_tower_damage:
         yield _tower(study)
+    if study.stability is not None:
+        yield _stability(study.stability)
     if study.has_verdict and study.lines:
         yield _damage_along(study.lines)
     if study.moorings is not None:
         yield watch_circle(study.moorings)
+
+
+def _stability(stability: IntactStability) -> Drawing:
+    """Draw the righting and the heeling moment about the critical axis."""
+    limit = np.degrees(stability.limit_angle)
+    heel = np.degrees(stability.heel)
+    is_shown = heel <= 1.2 * limit + 4
+    righting, heeling = stability.righting[is_shown] / 1e6, stability.heeling[is_shown] / 1e6
+    y_axis = linear_axis(np.append(righting, heeling))
+    curves = [
+        Curve(x=heel[is_shown], y=righting, label="Righting moment", colour=BLUE),
+        Curve(x=heel[is_shown], y=heeling, label="Heeling moment of the wind", colour=ORANGE),
+        Curve(
+            x=np.array([limit, limit]),
+            y=np.array([y_axis.low, y_axis.high]),
+            label="End of the areas",
+            colour=GREY,
+            dash=DASHED,
+        ),
+    ]
+    x_axis = linear_axis(heel[is_shown], label="Heel [deg]")
+    return Drawing(
+        name="stability",
+        group="stability",
+        title=f"Area ratio of {stability.area_ratio:.2f}, against {stability.required_ratio:g}",
+        caption=f"Heel towards {np.degrees(stability.direction):.0f}°, the worst direction. The"
+        " hull is taken as watertight, without free surfaces in its tanks and without wind on it.",
+        figure=Chart(panels=[single_panel("Moment [MN m]", curves, x_axis, y_axis, width=FULL)]),
+    )
 
 
 def _tower(study: LifetimeLoads) -> Drawing:

@@ -56,6 +56,8 @@ _LIMITS = (
     "Extremes are the largest of all solved load cases, in which fatigue load cases have the safety"
     " factor of normal operation. No factor is applied to motions. The air gap refers to the"
     " undisturbed linear wave, without run-up.",
+    "The default factors of the moorings are those of consequence class 1. Moorings without"
+    " redundancy may need class 2, if a drifting floater endangers people or other structures.",
 )
 _METHOD = (
     "The loads are those of a coupled model in the frequency domain, which is linearised in each"
@@ -233,6 +235,7 @@ def _sections(
         Section("Fatigue", [Figures(["design", "hindcast_damage"])]),
         Section("Tower", [Figures(["tower"])]),
         Section("Elastic hull", [Figures(group="members"), sheets.get("Members")]),
+        Section("Intact stability", [Figures(["stability"])]),
         Section("Moorings", [*mooring_tables, Figures(["line_damage", "watch_circle"])]),
         Section(
             "Basis", [Bullets("Settings", basis), Bullets("Assumptions", notes)], [model_details]
@@ -320,6 +323,7 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
             for name, e in study.simulated.items()
         },
         "tower": _tower(study),
+        "stability": study.stability and vars(study.stability),
         "notes": notes,
         "units": _UNITS,
         **optional,
@@ -362,6 +366,7 @@ def _moorings(study: FatigueStudy) -> dict:
 _EXTREME_KEYS = ("section", "channel", "kind", "value", "design_case", "contemporaneous")
 _UNITS = {
     "annual_energy": "J",
+    "stability": "angles in rad, and moments in N m",
     "extreme_table": "that of each channel",
     "by_wind_speed": "that of each channel; wind speed in m/s, and hours per year",
     "angle": "rad",

@@ -10,6 +10,7 @@ from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError
+from fowtio.lifetime.directions import further_headings, has_waves_from
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
 from fowtio.lifetime.fatigue.bounds import SimulatedCase, at_worst, utilisations
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_statistics
@@ -19,6 +20,7 @@ from fowtio.lifetime.fatigue.extreme_table import SectionExtreme, section_extrem
 from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, largest_simulated
+from fowtio.lifetime.fatigue.stability import floater_stability
 from fowtio.lifetime.fatigue.tower import TowerStation
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
@@ -38,6 +40,7 @@ from model.loads.markov import MarkovMatrix, markov_matrix
 from model.loads.resultants import components, section_moments
 from model.loads.sn_curves import SNCurve, sn_curve
 from model.reuse import cached_property
+from model.sizing.stability import IntactStability
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -200,6 +203,19 @@ class LifetimeLoads:
             years=settings.years,
             factor=settings.design_factor,
         )
+
+    @cached_property
+    def stability(self) -> IntactStability | None:
+        """The righting and heeling moments; None for tension legs, or without a hull file."""
+        return floater_stability(self.loads)
+
+    @cached_property
+    def lacks_directions(self) -> bool:
+        """Whether the site gives no directions, and the coefficients lack some of the worst."""
+        model = self.loads.model
+        along_x = [case for case in self.loads.all_cases if not case.wind_heading]
+        headings = further_headings(model, self.site, along_x)
+        return not all(has_waves_from(model, heading) for heading in headings)
 
     @cached_property
     def extreme_table(self) -> tuple[SectionExtreme, ...]:

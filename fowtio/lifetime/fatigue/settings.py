@@ -34,6 +34,7 @@ class FatigueSettings(MooringSettings):
     ----------
     offset_limit, heel_limit, acceleration_limit, air_gap_limit, broken_offset_limit : float or None
         Limits of the design verdict [m, rad, m/s², m, m]; None: that of the study, if it has one.
+        The air gap below a study's AirGapPoints has the limit 0 by default.
     frequency_margin : float
         Required margin of the tower modes to 1P and blade passing, as a fraction; 0 is no limit.
     detail, environment : str
@@ -45,7 +46,9 @@ class FatigueSettings(MooringSettings):
     section : TubeSection, or None
         Tower base; None: the steel tube of the mass and stiffness of the model's tower.
     concentration : float, or None
-        Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
+        Stress concentration; None: a girth weld of DNV-RP-C203, as wide as the wall is thick.
+    thesis_weld : bool
+        Take the whole misalignment and the whole wall for that weld, as [1] does in eq. 8.8.
     tower_strength : float, or None
         Design strength of the tower [Pa]; None: the yield strength of S355 at its wall, over 1.1.
     member_concentration : float, or None
@@ -88,10 +91,10 @@ class FatigueSettings(MooringSettings):
     frequency_margin: float = REQUIRED_MARGIN
     detail: str = "D"
     environment: str = "air"
-    years: float = 25.0
     design_factor: float = 3.0
     section: TubeSection | None = None
     concentration: float | None = None
+    thesis_weld: bool = False
     tower_strength: float | None = None
     member_concentration: float | None = None
     member_strength: float = YIELD_STRENGTH / 1.15

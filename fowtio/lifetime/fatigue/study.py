@@ -15,6 +15,7 @@ from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
 from fowtio.lifetime.design_cases import site_load_cases
+from fowtio.lifetime.directions import repeated_cases
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.bounds import SimulatedCase
 from fowtio.lifetime.fatigue.design_loads import design_loads
@@ -128,7 +129,8 @@ def fatigue_study(
         own.
     site : Site, optional
         Its design load cases are evaluated, unless others are given. Its wind is taken at the hub
-        of the deck.
+        of the deck. If it has no directions, the governing design load cases are repeated along
+        and between the mooring lines.
     settings : FatigueSettings, optional
         S-N curves, sections, design life, limits, and the strength and factors of the moorings.
     cases : sequence of LoadCase or Hindcast, optional
@@ -294,7 +296,8 @@ def with_design_channels(model: Model, settings: FatigueSettings) -> Model:
         anchor_tensions=True,
     )
     # The tower base stands for the deck of the platform, unless it is the top of a tower in SubDyn.
-    if settings.air_gap_limit and not extras.air_gap_points and not model.tower_in_subdyn:
+    has_limit = settings.air_gap_limit is not None
+    if has_limit and not extras.air_gap_points and not model.tower_in_subdyn:
         x, y, _ = model.reference_point.tolist()
         extras = replace(extras, air_gap_points=((x, y, model.tower.base_height),))
     return replace(model, options=replace(model.options, extras=extras))
@@ -338,7 +341,8 @@ def _analyse(
         # Of a long table, only a sample is solved; the rest is interpolated within the tolerance.
         if sampler.tolerance and not of_site and is_long(cases):
             return *table_loads(replace(sampler, settings=settings), cases), alerts
-        table = load_table(model, cases, settings, sampler.ropes, sampler.work)
+        in_other_directions = partial(repeated_cases, site)
+        table = load_table(model, cases, settings, sampler.ropes, sampler.work, in_other_directions)
     except ModelError as error:
         causes = basis_alerts(cases)  # nearly steady wind can prevent convergence
         if causes:

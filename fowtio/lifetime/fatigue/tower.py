@@ -27,7 +27,15 @@ from model.loads.fatigue import (
 )
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
-from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
+from model.loads.sn_curves import (
+    INHERENT_MISALIGNMENT,
+    MISALIGNMENT,
+    SNCurve,
+    effective_thickness,
+    sn_curve,
+    thickness_factor,
+    weld_concentration,
+)
 from model.loads.tower_profile import (
     equal_tube,
     equivalent_stress,
@@ -163,8 +171,13 @@ def _yielding(tube: TubeSection, factored: np.ndarray, settings: FatigueSettings
 
 def _range_factor(tube: TubeSection, curve: SNCurve, settings: FatigueSettings) -> float:
     """Return the factor on stress ranges; by default, a girth weld is as wide as the wall."""
-    weld = weld_concentration(tube.thickness, tube.diameter, tube.thickness)
-    return (settings.concentration or weld) * thickness_factor(curve, tube.thickness)
+    wall = weld_width = tube.thickness
+    misalignment, thickness = MISALIGNMENT * wall, wall
+    if not settings.thesis_weld:
+        misalignment -= INHERENT_MISALIGNMENT.get(settings.detail, 0.0) * wall
+        thickness = effective_thickness(wall, weld_width)
+    weld = weld_concentration(wall, tube.diameter, weld_width, misalignment)
+    return (settings.concentration or weld) * thickness_factor(curve, thickness)
 
 
 def _needed_wall(tube: TubeSection, utilisation: Callable[[TubeSection], float]) -> float:

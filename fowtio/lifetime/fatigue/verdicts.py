@@ -15,12 +15,13 @@ from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import controlled_speeds, tower_margin
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
-from fowtio.lifetime.fatigue.advice import larger_by, thicker_line, thicker_walls
+from fowtio.lifetime.fatigue.advice import higher_deck, larger_by, thicker_line, thicker_walls
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.bounds import AIR_GAP, LINE_TENSION, MOTIONS, TOWER_STRESS
 from fowtio.lifetime.fatigue.deficits import OPENFAST, LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
+from fowtio.lifetime.fatigue.stability import why_unchecked
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, is_steel_tube
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
@@ -34,12 +35,15 @@ from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFS
 from model.loads.sn_curves import SNCurve
 
 NO_LIMIT = "no limit"
+NOT_CHECKED = "not checked"
 LOWER_BOUND = "lower bound"
 NO_BLADE_DATA = "no blade data"
 ASSUMED = "strength assumed"
 IN_SUBDYN = "tower in SubDyn"
 BASE_ONLY = "base only"
+FEW_HEADINGS = "too few wave headings"
 _SHORTER_ROPE = "Replace about {:.0f} m of the rope by chain, or raise the pretension."
+_LEAST_AREA_RATIO = 0.01  # keeps the utilisation of a capsizing floater finite
 _NOTABLE = 1.05  # a deficit that raises a utilisation by less, and not beyond 1, leaves no mark
 _AGAINST_MOTION = {
     OFFSET: "the stiffness of the moorings, with more pretension ([mooring] offset of a hull),",
@@ -105,12 +109,13 @@ class Criterion:
 
 
 def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
-    """Yield the criteria of fatigue, mooring strength, motions and resonance."""
+    """Yield the criteria of fatigue, mooring strength, motions, stability and resonance."""
     limits = study.settings
     loads = study.loads
     severe = loads.take(lambda case: case.safety > 0) if loads.has_design_cases else loads
     # Why no criterion of extremes can pass. A failed fatigue load case might have governed one.
     doubt = extremes_doubt(severe) or (FAILED_CASES if loads.failed else "")
+    of_moorings = doubt or (FEW_HEADINGS if study.lacks_directions else "")
 
     yield _tower_fatigue(study)
     if study.strengths:  # of the mooring lines
@@ -122,16 +127,16 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         of_members = doubt or _lower_bound(b for b in study.lower_bounds if b.extremes)
         yield from _members(study, study.members, of_members)
     if study.moorings is not None:
-        tension = _strength(LINE_TENSION, study.moorings.intact, doubt)
+        tension = _strength(LINE_TENSION, study.moorings.intact, of_moorings)
         yield _bounded(study, tension, study.strengths[0].channel)
         of_lines = (b for b in study.lower_bounds if study.strengths[0].channel in b.extremes)
-        yield from _moorings(study.moorings, doubt or _lower_bound(of_lines))
+        yield from _moorings(study.moorings, of_moorings or _lower_bound(of_lines))
     elif study.strengths:
         yield Criterion(name=LINE_TENSION, doubt=doubt)
 
     model = loads.model
     offset = Criterion(name="Offset", limit=limits.offset_limit, where="of the reference point")
-    yield _motion(study, offset, doubt)
+    yield _motion(study, offset, of_moorings)
     body = f"tower at {model.tower.base_height:g} m" if model.tower_in_subdyn else "platform"
     heel = Criterion(name="Heel", limit=limits.heel_limit, where=f"of the {body}")
     yield _motion(study, heel, doubt)
@@ -143,6 +148,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     )
     yield _motion(study, acceleration, nacelle_doubt)
     yield _bounded(study, _air_gap(limits.air_gap_limit, loads, doubt), "RelElev1")
+    yield _intact_stability(study)
     yield frequency_criterion(loads, limits.frequency_margin)
 
 
@@ -238,18 +244,21 @@ def design_verdict(criteria: Collection[Criterion]) -> Verdict:
             doubt = NO_LIMIT if row.doubt.startswith(NO_LIMIT) else row.doubt
             doubts.setdefault(doubt, []).append(row.name.lower())
     # The limits of the motions are the user's choice, so a design can pass without them.
-    unlimited = doubts.pop(NO_LIMIT, [])
+    unlimited, unchecked = doubts.pop(NO_LIMIT, []), doubts.pop(NOT_CHECKED, [])
     if doubts:
         listed = "; ".join(f"{', '.join(names)} ({doubt})" for doubt, names in doubts.items())
         reason = f"no criterion fails, but these cannot be judged: {listed}."
         return Verdict(result=ATTENTION, title="The verdict is inconclusive:", reason=reason)
     worst = max(criteria, key=lambda row: row.utilisation or 0.0)
+    count = len(criteria) - len(unlimited) - len(unchecked)
     reason = (
-        f"it meets all {len(criteria) - len(unlimited)} criteria that have a limit, and the largest"
+        f"it meets all {count} criteria that have a limit, and the largest"
         f" utilisation is {worst.utilisation:.2f} ({worst.name.lower()})."
     )
     if unlimited:
         reason += f" No limit is given for: {', '.join(unlimited)}."
+    if unchecked:
+        reason += f" The {' and the '.join(unchecked)} is not checked."
     return Verdict(result=PASSED, title="The design passes:", reason=reason)
 
 
@@ -284,10 +293,11 @@ def _failure(row: Criterion) -> str:
     if row.value is None or row.limit is None:
         return f"with a broken line, {row.doubt}"
     unit, factor = display_unit(row.unit)
+    unit = unit and f" {unit}"
     side = "below" if row.value < row.limit else "above"
     text = (
-        f"the {row.name.lower()} is {_shown(_rounded(row), row.unit):.4g} {unit}, {side} the "
-        f"limit of {factor * row.limit:.4g} {unit}"
+        f"the {row.name.lower()} is {_shown(_rounded(row), row.unit):.4g}{unit}, {side} the "
+        f"limit of {factor * row.limit:.4g}{unit}"
     )
     return f"{text} ({row.doubt})" if row.doubt else text
 
@@ -545,26 +555,44 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
     """Compare the smallest gap between a point and the expected highest crest with its limit.
 
     The utilisation is the part of the point's height that the crest and the limit take. `doubt` is
-    a reason why the criterion cannot pass, or empty.
+    a reason why the criterion cannot pass, or empty. By default, no point may be submerged.
     """
+    points = loads.model.options.extras.air_gap_points
+    if limit is None and not any(height > 0 for _, _, height in points):
+        return Criterion(name=AIR_GAP, unit="m", doubt=NO_LIMIT)
+    limit = limit or 0.0
     row = Criterion(name=AIR_GAP, unit="m", limit=limit, doubt=doubt)
-    if limit is None:
-        row = replace(row, doubt=NO_LIMIT)
     gaps = []
-    for k, (x, y, height) in enumerate(loads.model.options.extras.air_gap_points, start=1):
+    for k, (x, y, height) in enumerate(points, start=1):
         if height > 0 and loads.cases:
             crests = loads.statistics.maximum[:, loads.statistics.index(f"RelElev{k}")]
             crest = float(crests.max())
             gap = replace(
                 row,
                 value=height - crest,
-                utilisation=None if limit is None else (crest + limit) / height,
+                utilisation=max(crest + limit, 0.0) / height,
                 case=loads.cases[crests.argmax()],
                 where=f"at {x:.3g}, {y:.3g}, {height:.3g} m",
             )
-            gaps.append(_advised(gap, partial(larger_by, "the height of this point")))
+            gaps.append(_advised(gap, partial(higher_deck, height)))
     unknown = replace(row, doubt=row.doubt or "no point above water")
     return min(gaps, key=lambda gap: gap.value or 0.0, default=unknown)
+
+
+def _intact_stability(study: LifetimeLoads) -> Criterion:
+    """Compare the ratio of the areas under righting and heeling moment with the required one."""
+    name = "Intact stability"
+    if (stability := study.stability) is None:
+        reason = why_unchecked(study.loads.model) or "no wind load"
+        return Criterion(name=name, where=reason, doubt=NOT_CHECKED)
+    row = Criterion(
+        name=name,
+        value=stability.area_ratio,
+        limit=stability.required_ratio,
+        utilisation=stability.required_ratio / max(stability.area_ratio, _LEAST_AREA_RATIO),
+        where=f"area ratio, towards {np.degrees(stability.direction):.0f}°",
+    )
+    return _advised(row, lambda _: "Widen the hull, raise its freeboard, or lower its ballast.")
 
 
 def frequency_criterion(loads: LoadTable, required: float) -> Criterion:

@@ -1,4 +1,4 @@
-"""Tables, the watch circle and the JSON data of the mooring checks."""
+"""Tables, the figure of the positions and the JSON data of the mooring checks."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from fowtio.lifetime.moorings.checks import (
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import SOURCES, MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
-from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, circle, paths, scaled_panel
+from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, paths, scaled_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, table_of
 
@@ -78,7 +78,8 @@ def broken_table(checks: MooringChecks) -> Table:
         note="The transient after the failure is left out: these are the loads about the new "
         "equilibrium, and the transient overshoot can be larger. "
         "The broken line and power cables are removed, the anchors hold in any "
-        "direction, and the nacelle keeps its angle to the wind.",
+        "direction, and the nacelle keeps its angle to the wind. A yaw spring that stands for "
+        "bridles (AddCLin) keeps its whole stiffness.",
     )
 
 
@@ -109,17 +110,18 @@ def watch_circle(checks: MooringChecks) -> Drawing:
     """Draw the mean and the extreme positions of the floater with intact moorings."""
     extremes = checks.extremes.values()
     x, y = np.transpose([case.position[:2] for case in extremes])
+    farthest = max(np.vstack([case.envelope for case in extremes]), key=np.linalg.norm)
     curves = [
         paths([case.envelope for case in extremes], label="Extreme positions", width=0.9),
         Curve(x=x, y=y, label="Mean positions", marker="circle", width=4),
-        paths([circle(checks.watch_radius)], label="Watch circle", colour=ORANGE, dash=DASHED),
+        paths([np.outer([0, 1], farthest)], label="Largest offset", colour=ORANGE, dash=DASHED),
     ]
     return Drawing(
         name="watch_circle",
         group="moorings",
-        title=f"Watch circle of {checks.watch_radius:.1f} m",
+        title=f"Positions of the floater, up to {checks.watch_radius:.1f} m from the origin",
         caption="Mean position and outline of the expected extremes in each load case, with intact "
-        "moorings.",
+        "moorings. Other directions were not evaluated.",
         figure=Chart(panels=[scaled_panel("y [m]", curves, width=440.0, height=390.0)]),
     )
 

@@ -27,6 +27,7 @@ SOURCES = {
 class MooringSettings(DesignLimits):
     """Limits and settings of the mooring checks; `FatigueSettings` describes them."""
 
+    years: float = 25.0
     mooring: str | None = None
     mooring_diameter: float | None = None
     line_strength: tuple[LineSpecification, ...] = ()
@@ -39,7 +40,9 @@ class MooringSettings(DesignLimits):
 
     def __post_init__(self) -> None:
         factor_names = "capacity_factor", "mooring_factor", "rope_factor"
-        for name in (*factor_names, "mooring_diameter", *self.given_limits):
+        # A negative limit of the air gap allows crests above the deck.
+        limits = (name for name in self.given_limits if name != "air_gap_limit")
+        for name in (*factor_names, "mooring_diameter", *limits):
             require_positive(name, getattr(self, name))
         for name in ("uls_factors", "als_factors"):
             factors = tuple(getattr(self, name))

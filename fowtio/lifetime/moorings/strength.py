@@ -32,6 +32,8 @@ class LineStrength:
         None if neither the standard nor the user gives one.
     area : float
         Tension per unit of the curve's stress.
+    breaking_load : float
+        At the end of the design life, after any corrosion.
     source : str
         Of the breaking load.
     strength_assumed, fatigue_assumed : bool
@@ -140,6 +142,7 @@ def _completed(row: LineSpecification, of_study: LineSpecification) -> LineSpeci
         component=of_study.component,
         diameter=of_study.diameter,
         breaking_load=of_study.breaking_load,
+        corrosion=of_study.corrosion if row.corrosion is None else row.corrosion,
     )
 
 
@@ -185,6 +188,18 @@ def _strength(
         # With this area, a stress range in MPa equals R, the tension range over the MBL.
         curve, area = tension_curve(text, given.slope, given.constant), breaking_load / MEGAPASCAL
         fatigue_basis = given.breaking_load
+
+    # The strength is that at the end of the life, and the stress ranges those of its middle.
+    source = given.source if given.breaking_load else f"assumed, {component.source}"
+    if loss := 0.0 if is_rope else 1e-3 * (given.corrosion or 0.0) * settings.years:
+        if loss >= diameter:
+            raise ModelError(
+                f"line {system.line_names[k]}: a Corrosion of {given.corrosion:g} mm a year leaves"
+                f" nothing of {1e3 * diameter:.0f} mm in {settings.years:g} years"
+            )
+        breaking_load *= (1 - loss / diameter) ** 2
+        area *= (1 - loss / 2 / diameter) ** 2
+        source += f", less {1e3 * loss:.3g} mm of corrosion"
     factor = settings.rope_factor if is_rope else settings.mooring_factor
     return LineStrength(
         index=k,
@@ -192,7 +207,7 @@ def _strength(
         component=name,
         diameter=diameter,
         breaking_load=breaking_load,
-        source=given.source if given.breaking_load else f"assumed, {component.source}",
+        source=source,
         curve=curve,
         area=area,
         fatigue_factor=given.fatigue_factor or factor,

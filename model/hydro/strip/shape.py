@@ -18,7 +18,7 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import weight_stiffness
 
 _NODES, _WEIGHTS = np.polynomial.legendre.leggauss(3)  # exact for cones: degree 4
-_CORNERS = 96  # of the polygon that replaces a circle; its second moment is correct to 3e-8
+CORNERS = 96  # of the polygon that replaces a circle; its second moment is correct to 3e-8
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -132,7 +132,7 @@ class MemberShape:
         cut = self.resized(between(self.size, [0.0, fraction]))
         return replace(cut, end=self.points(fraction) * [1.0, 1.0, 0.0])
 
-    def panels(self, corners: int = _CORNERS) -> NDArray:
+    def panels(self, corners: int = CORNERS) -> NDArray:
         """Return the closed surface (panels, 4, 3) with outward normals.
 
         A circle is replaced by a polygon of equal area with that number of `corners`.

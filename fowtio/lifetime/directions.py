@@ -1,0 +1,152 @@
+"""The directions in which the extremes of a site are judged, if it gives none."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.lifetime.load_cases import produces_power, signed_angle
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.study.building.source import source_of
+from fowtio.study.site import Site
+from model.hydro.coefficients import headings_cover
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.mooring.channels import is_tension
+from model.sizing.damage import power_cables
+
+_SAME_BUNDLE = np.radians(15.0)  # lines that are closer together act as one
+_SAME_PLACE = 0.01  # of the distance from the centre, or of a size
+_LEAST_DISTANCE = 30.0  # m; nearer points have the tolerance of this distance
+
+
+def further_headings(model: Model, site: Site | None, cases: Sequence[LoadCase]) -> list[float]:
+    """Return the headings [rad] along and between the lines that load cases along +x leave out.
+
+    They are empty if the site or the load cases have directions of their own. Of headings that are
+    equivalent by symmetry, that nearest to +x is returned.
+    """
+    if site is None or site.directions != Site.directions or model.mooring is None:
+        return []
+    if any(case.wind_heading for case in cases):
+        return []
+    along = _bundles(_line_headings(model))
+    between = along + np.diff(along, append=along[:1] + 2 * np.pi) / 2
+    degrees = np.degrees(signed_angle(np.append(along, between))).round()
+    degrees[degrees == -180] = 180
+    headings = [0.0]
+    for heading in np.radians(sorted(degrees, key=lambda angle: (abs(angle), -angle))).tolist():
+        if not any(_are_equivalent(model, heading, known) for known in headings):
+            headings.append(heading)
+    return headings[1:]
+
+
+def has_waves_from(model: Model, heading: float) -> bool:
+    """Return whether the hydrodynamic coefficients cover a heading [rad]."""
+    return bool(headings_cover(model.hydro, heading))
+
+
+def turned(case: LoadCase, heading: float) -> LoadCase:
+    """Return a load case for extremes, with wind, waves and current turned by an angle [rad]."""
+
+    def plus(direction: float) -> float:
+        return float(signed_angle(direction + heading))
+
+    sea, *more_seas = (replace(sea, heading=plus(sea.heading)) for sea in case.seas)
+    if current := case.current:
+        names = "sub_surface_heading", "near_surface_heading", "depth_independent_heading"
+        current = replace(current, **{name: plus(getattr(current, name)) for name in names})
+    return replace(
+        case,
+        name=f"{case.name}-{np.degrees(heading) % 360:.0f}deg",
+        sea=sea,
+        more_seas=tuple(more_seas),
+        current=current,
+        wind_heading=plus(case.wind_heading),
+        hours=0.0,
+    )
+
+
+def repeated_cases(site: Site | None, loads: LoadTable) -> list[LoadCase]:
+    """Return the governing design load cases in the `further_headings` that have coefficients."""
+    headings = further_headings(loads.model, site, loads.all_cases)
+    return [
+        turned(case, heading)
+        for case in dict.fromkeys(_governing_cases(loads))
+        for heading in headings
+        if has_waves_from(loads.model, heading)
+    ]
+
+
+def _governing_cases(loads: LoadTable) -> Iterator[LoadCase]:
+    """Yield the stationary design load cases with the largest extremes.
+
+    Thrust and waves act differently in another direction, so the offset and the tension have one
+    load case in operation and one at rest.
+    """
+    table = loads.take(lambda case: case.safety > 0 and not case.shutdown)
+    if not table.cases:
+        return
+    names, largest = np.array(table.statistics.names), np.abs(table.statistics.largest)
+    factored = np.array([[case.safety] for case in table.cases]) * largest
+    operates = np.array([produces_power(case) for case in table.cases])
+    everywhere = [np.ones_like(operates)]
+    for extremes, situations in (
+        (largest[:, names == OFFSET], [operates, ~operates]),
+        (factored[:, is_tension(table.statistics.names)], [operates, ~operates]),
+        (largest[:, names == HEEL], everywhere),
+        (largest[:, names == NACELLE_ACCELERATION], everywhere),
+        (largest[:, np.char.startswith(names, "RelElev")], everywhere),
+        (factored[:, names == BASE_MOMENT], everywhere),
+    ):
+        for inside in situations:
+            if extremes.size and inside.any():
+                yield table.cases[(extremes.max(axis=1) * inside).argmax()]
+
+
+def _line_headings(model: Model) -> np.ndarray:
+    """Return the headings (anchors,) [rad] of loads that point from the anchors to their centre."""
+    mooring = model.mooring
+    assert mooring is not None
+    ends = np.unique(np.stack([mooring.end_a, mooring.end_b])[:, ~power_cables(mooring)])
+    is_anchor = np.array(mooring.point_kind)[ends] == "fixed"
+    return np.angle(-mooring.position[ends[is_anchor], :2] @ [1, 1j])
+
+
+def _bundles(headings: np.ndarray) -> np.ndarray:
+    """Return the ascending mean headings [rad] of the groups of neighbouring lines."""
+    headings = np.sort(headings)
+    is_first = np.diff(headings, prepend=headings[-1:] - 2 * np.pi) > _SAME_BUNDLE
+    count = max(is_first.sum(), 1)
+    bundle = np.cumsum(is_first) % count  # the last bundle may continue at the start
+    return np.sort([np.angle(np.exp(1j * headings[bundle == k]).sum()) for k in np.unique(bundle)])
+
+
+def _are_equivalent(model: Model, heading: float, other: float) -> bool:
+    """Return whether a symmetry of the floater, rotation or reflection, relates two headings."""
+    x, y, *others = _landmarks(model).T
+    plan, sizes = x + 1j * y, np.transpose(others)
+    is_alike = np.isclose(sizes[:, None], sizes, rtol=_SAME_PLACE, atol=0.01).all(axis=2)
+    tolerance = _SAME_PLACE * np.maximum(np.abs(plan), _LEAST_DISTANCE)
+    images = plan * np.exp(1j * (heading - other)), plan.conj() * np.exp(1j * (heading + other))
+    return any(
+        ((np.abs(image[:, None] - plan) < tolerance) & is_alike).any(axis=1).all()
+        for image in images
+    )
+
+
+def _landmarks(model: Model) -> np.ndarray:
+    """Return x, y, z and two sizes (parts, 5) of the tower, the hull's members and the lines."""
+    mooring, source = model.mooring, source_of(model)
+    assert mooring is not None
+    members = model.designed_hull.members if model.designed_hull else ()
+    members = members or (source.members.segments if source and source.members else ())
+    # Diagonal braces are too slender for their handedness to matter, so only the centres count.
+    parts = [(*member.points(0.5), member.length, member.diameter) for member in members]
+    middles = (mooring.position[mooring.end_a] + mooring.position[mooring.end_b]) / 2
+    lines = np.column_stack([middles, mooring.length, mooring.mass_per_length])
+    tower = (*model.reference_point, 0.0, 0.0)
+    return np.array([tower, *parts, *lines[~power_cables(mooring)]])

@@ -1,0 +1,78 @@
+"""The intact stability of a designed floater, under the largest steady wind load."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import solve_operating_points
+from fowtio.errors import ModelError
+from fowtio.lifetime.design_cases import pitched_rotor
+from fowtio.lifetime.load_cases import produces_power
+from fowtio.lifetime.load_table import LoadTable
+from model.loads.resultants import HEEL
+from model.mooring.system import mooring_state
+from model.sizing.floater import has_tendons, tower_and_top_mass
+from model.sizing.stability import IntactStability, intact_stability
+
+
+def why_unchecked(model: Model) -> str:
+    """Return why the criterion of intact stability does not apply to a model; empty if it does."""
+    if model.designed_hull is None:
+        return "no geometry"
+    return "tension legs" if model.mooring and has_tendons(model.mooring) else ""
+
+
+def floater_stability(loads: LoadTable) -> IntactStability | None:
+    """Return the stability of the floater; None if it is `why_unchecked`, or without wind load."""
+    model = loads.model
+    if why_unchecked(model) or not (wind_force := max(_wind_forces(loads), default=0.0)):
+        return None
+    hull, platform = model.designed_hull, model.structure.platform
+    assert hull is not None
+
+    # The lines restore nothing, but their pull acts as a weight at the fairleads.
+    fairlead_height = float(hull.fairleads[:, 2].mean())
+    pull = -mooring_state(model.mooring, np.zeros(6)).force[2] if model.mooring else 0.0
+    turbine = tower_and_top_mass(model.structure)
+    masses = np.array([platform.mass, turbine.mass, pull / model.gravity])
+    heights = [platform.centre[2], turbine.height, fairlead_height]
+    # The lines resist the wind, or else the water does. The longer lever counts.
+    lever = model.structure.hub_height - min(fairlead_height, hull.centre_of_buoyancy[2])
+    return intact_stability(
+        hull,
+        volume=masses.sum() / model.density,
+        weight=masses.sum() * model.gravity,
+        centre_height=float(np.average(heights, weights=masses)),
+        wind_moment=wind_force * lever,
+    )
+
+
+def _wind_forces(loads: LoadTable) -> Iterator[float]:
+    """Yield the force [N] of steady wind on rotor and tower, where it may be largest."""
+    for case in _heeling_cases(loads):
+        with suppress(ModelError):  # turbulence can give a solution where steady wind has none
+            steady = replace(case, turbulence=None)
+            (point,) = solve_operating_points(loads.model, [steady], loads.settings)
+            force = dict(zip(point.turbine.dofs, point.turbine.force, strict=True))
+            yield float(np.hypot(force.get("surge", 0.0), force.get("sway", 0.0)))
+
+
+def _heeling_cases(loads: LoadTable) -> Iterator[LoadCase]:
+    """Yield rated wind, and the load cases with the largest mean heel in operation and at rest."""
+    if rotor := pitched_rotor(loads.model):
+        sea = loads.cases[0].sea
+        yield LoadCase(name="rated", wind_speed=rotor.rated_wind, turbulence=None, sea=sea)
+    if HEEL in loads.statistics.names:
+        heel = dict(
+            zip(loads.cases, np.abs(loads.statistics.select([HEEL]).mean[:, 0]), strict=True)
+        )
+        in_wind = [case for case in loads.cases if case.wind_speed and not case.shutdown]
+        for operates in (True, False):
+            if cases := [case for case in in_wind if produces_power(case) == operates]:
+                yield max(cases, key=heel.__getitem__)
