@@ -22,6 +22,7 @@ from model.mooring.channels import is_tension
 
 MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
+_TENSION_TOLERANCE = 0.02  # of the largest variance of a tension; the lines are no more accurate
 ALERT_TOLERANCE = 0.03  # of a variance, or 1.5 % of a standard deviation
 SAME_PEAK = 0.02  # relative difference of frequency: about half a step of the default grid
 LOWEST_IN_WIND = 2 * np.pi * 0.0003  # rad/s; slower changes belong to the hourly mean wind speed
@@ -140,7 +141,8 @@ def response_peaks(
     by_case = spectra.reshape(-1, *spectra.shape[-2:])
     of_lines = is_tension(outputs.names)
     largest = (by_case[:, of_lines] @ integration_weights(omega)).max(axis=1, initial=0.0)
+    scales = np.outer(largest * _TENSION_TOLERANCE / PEAK_TOLERANCE, of_lines)
     return [
-        unresolved_peaks(omega, case_spectra, PEAK_TOLERANCE, scale=of_lines * variance)
-        for case_spectra, variance in zip(by_case, largest, strict=True)
+        unresolved_peaks(omega, case_spectra, PEAK_TOLERANCE, scale)
+        for case_spectra, scale in zip(by_case, scales, strict=True)
     ]

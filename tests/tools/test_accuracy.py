@@ -70,7 +70,9 @@ def test_large_errors_and_lacking_load_cases_are_named(scores):
     _, paired, statistics = scores
     errors = accuracy.design_errors(*scores)
     for interval, mark in ((5.0, ""), (40.0, " (s)")):
-        hours = statistics.assign(warnings="blade_stall", std_interval=interval, del_interval=interval)
+        hours = statistics.assign(
+            warnings="blade_stall", std_interval=interval, del_interval=interval
+        )
         misses = accuracy.largest_misses(errors, hours)
         assert misses.rows == ((STORM, f"YawBrMyp −50 %{mark}", "blade_stall"),)
     assert "`barge_storm`" in accuracy.lacking_cases(errors, paired)

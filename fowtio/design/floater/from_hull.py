@@ -330,7 +330,7 @@ def new_study(
 
     Examples
     --------
-    >>> made = fowtio.new_study("validation/sites/barge_5mw.toml", "barge", depth=150.0, tune=False)
+    >>> made = fowtio.new_study("validation/sites/passing_5mw.toml", "semi", depth=370, tune=False)
     """
     if coefficients not in COEFFICIENTS:
         raise ModelError(f"coefficients is {coefficients!r}; use one of {', '.join(COEFFICIENTS)}")

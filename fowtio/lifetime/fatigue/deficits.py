@@ -221,7 +221,7 @@ DEFICITS = (
         size="The tower has about half of the wind load on a parked turbine.",
     ),
     Deficit(
-        name="rigid tower",
+        name="bending of the tower",
         is_omitted=_has_rigid_tower,
         remedy="DOFs with tower_fa1 and tower_ss1",
         in_extreme=lambda channel: _is_tower(channel) or channel in _NACELLE,

@@ -12,7 +12,7 @@ from fowtio.errors import CaseError, FormatError
 from fowtio.formats.deck.hydro import deck_bodies, deck_hydro
 from fowtio.formats.openfast.edit import set_values
 from model.hydro.coefficients import excitation_at
-from tests.support import potential_cases
+from tests.support import SEARCHES, potential_cases
 from validation.scripts import elastic_hull
 from validation.scripts.elastic_hull import CASE, DECK, GOVERNING
 
@@ -100,9 +100,7 @@ def test_a_very_stiff_frame_gives_the_rigid_results(model):
 def spar(tmp_path_factory):
     """The study of a hull file, with the frame of its members."""
     folder = tmp_path_factory.mktemp("spar") / "study"
-    made = fowtio.new_study(
-        CASE.parent / "sites" / "spar_15mw.toml", folder, turbine="iea15mw", tune=False
-    )
+    made = fowtio.new_study(SEARCHES / "spar_15mw.toml", folder, turbine="iea15mw", tune=False)
     study = replace(fowtio.load(made.study), hull=folder / "hull.toml")
     return fowtio.build(with_options(study, hull_modes=15, member_loads=(1,)))
 

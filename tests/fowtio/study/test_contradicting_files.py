@@ -264,7 +264,7 @@ def test_a_polynomial_that_is_no_mode_of_its_blade(study):
     assert not alerts(model, "blade_modes")
     modes = np.vstack([model.blade.modes[:2], [0, 0, 0, 0, 1]])
     (alert,) = alerts(replace(model, blade=replace(model.blade, modes=modes)), "blade_modes")
-    assert (alert.severity, "BldEdgSh" in alert.message) == (WARNING, True)
+    assert (alert.severity, "BldEdgSh" in alert.message) == ("info", True)  # there is no wind
 
 
 def test_the_frequencies_of_a_uniform_blade(oc4):

@@ -119,4 +119,4 @@ def test_all_problems_of_a_hull_file_are_reported_together(read, text, problems)
 
 def test_a_depth_of_zero_is_not_replaced_by_that_of_the_file(oc4_folder, tmp_path):
     with pytest.raises(fowtio.ModelError, match="the water 0 m deep"):
-        fowtio.new_study(oc4_folder.parent / "sites/barge_5mw.toml", tmp_path / "a", depth=0.0)
+        fowtio.new_study(oc4_folder.parent / "sites/passing_5mw.toml", tmp_path / "a", depth=0.0)

@@ -67,12 +67,12 @@ ElastoDyn.dat | PtfmMass | 1.3473E+06 | refused
 ElastoDyn.dat | PtfmMass | 1.3473E+04 | refused
 ElastoDyn.dat | PtfmMass | -1.3473E+07 | mass
 ElastoDyn.dat | PtfmMass | 0 | mass
-ElastoDyn.dat | PtfmRIner | 6.827E+12 | gyration
-ElastoDyn.dat | PtfmRIner | 6.827E+06 | gyration
+ElastoDyn.dat | PtfmRIner | 6.827E+12 | inertia
+ElastoDyn.dat | PtfmRIner | 6.827E+06 | inertia
 ElastoDyn.dat | PtfmPIner | -6.827E+09 | inertia
 ElastoDyn.dat | PtfmPIner | 0 | inertia
-ElastoDyn.dat | PtfmYIner | 1.226E+13 | gyration
-ElastoDyn.dat | PtfmYIner | 1.226E+07 | gyration
+ElastoDyn.dat | PtfmYIner | 1.226E+13 | inertia
+ElastoDyn.dat | PtfmYIner | 1.226E+07 | inertia
 ElastoDyn.dat | PtfmCMzt | 13.46 | refused
 ElastoDyn.dat | PtfmCMzt | -134.6 | centre_of_mass
 ElastoDyn.dat | PtfmCMxt | 5 | offset
@@ -85,8 +85,8 @@ ElastoDyn.dat | HubMass | 5678000 | refused
 ElastoDyn.dat | HubIner | -115926 | inertia
 ElastoDyn.dat | NacYIner | -2.60789E+06 | refused
 ElastoDyn.dat | TowerHt | 876 | refused
-ElastoDyn.dat | TowerHt | 45 | tower_height
-ElastoDyn.dat | TowerBsHt | -10 | tower_height
+ElastoDyn.dat | TowerHt | 45 | rotor_geometry
+ElastoDyn.dat | TowerBsHt | -10 | tower
 ElastoDyn.dat | TipRad | 6.3 | rotor_mass
 ElastoDyn.dat | TipRad | 630 | rotor_mass
 ElastoDyn_Tower | TwrFADmp(1) | -1 | tower
@@ -211,7 +211,7 @@ ElastoDyn.dat | PtfmCMyt | -13.46 | offset
 ElastoDyn.dat | NacYIner | 2607 | refused
 ElastoDyn.dat | HubMass | 56.78 | rotor_geometry
 ElastoDyn.dat | TowerHt | 287.4 | refused
-ElastoDyn.dat | TipRad | 126 | rotor_mass tower_height
+ElastoDyn.dat | TipRad | 126 | rotor_mass rotor_geometry
 ElastoDyn.dat | ShftTilt | 5 | rotor_geometry
 ElastoDyn.dat | OverHang | 5.01910 | rotor_geometry
 ElastoDyn.dat | OverHang | -50.1910 | rotor_geometry
@@ -223,8 +223,8 @@ ElastoDyn.dat | YawBrMass | 1e6 | balance offset rotor_mass
 ElastoDyn.dat | YawBrMass | -1e5 | inertia
 ElastoDyn.dat | TowerBsHt | 80 | balance natural_period
 ElastoDyn.dat | HubRad | 15 | rotor_geometry
-ElastoDyn.dat | PtfmRIner | 6.827E+08 | gyration
-ElastoDyn.dat | PtfmPIner | 6.827E+10 | gyration
+ElastoDyn.dat | PtfmRIner | 6.827E+08 | inertia
+ElastoDyn.dat | PtfmPIner | 6.827E+10 | inertia
 ElastoDyn.dat | HubIner | 115926000000 | rotor_geometry
 ElastoDyn_Tower | TwrFADmp(1) | 0.01 | tower
 ElastoDyn_Tower | TwrSSDmp(1) | 0.0001 | tower

@@ -27,6 +27,7 @@ from model.loads.fatigue import (
 from model.loads.sn_curves import (
     ENVIRONMENTS,
     SNCurve,
+    effective_thickness,
     mooring_area,
     mooring_stress_curve,
     sn_curve,
@@ -248,6 +249,9 @@ def test_thickness_and_misalignment():
     by_hand = 1 + 0.45 * np.exp(-0.91 * 0.03 / np.sqrt((6.0 - 0.027) * 0.027))
     assert weld_concentration(0.027, 6.0, 0.03) == pytest.approx(by_hand)
     assert weld_concentration(0.027, 6.0, 0.03, misalignment=0.0) == 1.0
+    # 14 mm + 0.66 weld widths, as in OWI-Lab's implementation of DNV-RP-C203
+    assert effective_thickness(0.09, weld_width=0.05) == pytest.approx(0.047)
+    assert effective_thickness(0.03, weld_width=0.05) == 0.03
 
 
 def test_a_tube_is_a_tube():

@@ -11,7 +11,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
-from fowtio.results.checks.equilibrium import _rotor_damping
+from fowtio.results.checks.rotor import _rotor_instability
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind import MeanWind, WindState
@@ -281,7 +281,7 @@ def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(
         parked=Parked(yaw_error=np.radians(error), azimuth=azimuth),
     )
     point = solve_operating_points(model, [case], Settings())[0]
-    assert bool(list(_rotor_damping(model, point))) == vibrates
+    assert bool(list(_rotor_instability(model, point))) == vibrates
 
 
 @pytest.mark.parametrize("error", [-70.0, 180.0])

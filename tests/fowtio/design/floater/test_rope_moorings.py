@@ -16,6 +16,7 @@ from fowtio.study.hull.file import hull_dimensions
 from model.dynamics.equilibrium import equilibrium
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state
+from tests.support import SEARCHES
 
 pytestmark = pytest.mark.extended
 
@@ -104,7 +105,7 @@ def test_moorings_that_cannot_be_are_refused(tmp_path, system, more, words):
 @pytest.mark.slow
 def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
     whole, path = (
-        fowtio.load_optimisation("controller"),
+        fowtio.load_optimisation(SEARCHES / "controller.opt"),
         hull_file(tmp_path, "taut", "line_diameter = 0.17"),
     )
     variable = replace(

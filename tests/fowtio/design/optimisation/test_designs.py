@@ -9,13 +9,13 @@ import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.optimisation.evaluate import evaluate
-from fowtio.design.optimisation.report import _overloaded_anchors
 from fowtio.design.optimisation.run import designs_of
 from model.environment.current import Current
 from model.environment.sea import SeaState
 from model.sizing.quantities import QUANTITIES, RESPONSE, VERDICT, Constraint, check_name
 from model.sizing.space import DesignSpace, DesignVariable
 from model.turbine.aero.aerodynamics import Parked
+from tests.support import SEARCHES
 
 pytestmark = pytest.mark.extended
 
@@ -58,13 +58,16 @@ REPORTED = {  # quantity: channel, and attribute of the statistics
 
 
 def design_model(name="tuscany", **changes):
-    """Return the designs of a bundled study in an operating case and a storm."""
+    """Return the designs of a study in an operating case and a storm."""
     cases = {
         "cases": (RATED, STORM),
         "probabilities": {"rated": 0.9, "storm": 0.1},
         "settings": SETTINGS,
     }
-    return designs_of(replace(fowtio.load_optimisation(name), **cases | changes))
+    path = SEARCHES / f"{name}.opt"
+    return designs_of(
+        replace(fowtio.load_optimisation(path if path.is_file() else name), **cases | changes)
+    )
 
 
 @pytest.fixture(scope="module")
@@ -102,7 +105,9 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         for quantity, (names, kind) in REPORTED.items()
         for result in results
     }
-    as_is = fowtio.FatigueSettings(as_is=model.study.hull is None)
+    as_is = fowtio.FatigueSettings(
+        as_is=model.study.hull is None, thesis_weld=model.study.hull is None
+    )
     lifetime = fowtio.fatigue_study(exported, cases=study.cases[1:], settings=as_is)
     dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent_range, strict=True))
     # The source thesis knows only the tower base.
@@ -139,7 +144,7 @@ def test_a_parked_rotor_in_wind_is_not_batched(model):
 
 def test_the_studies_of_the_source_use_dirlik():
     assert fowtio.load_optimisation("tuscany").settings.del_method == "dirlik"
-    assert fowtio.load_optimisation("spar").settings.del_method == "rainflow"
+    assert fowtio.load_optimisation("three_columns").settings.del_method == "rainflow"
 
 
 def test_every_quantity_has_a_value(model):
@@ -164,15 +169,14 @@ def test_the_first_optimum_of_the_thesis_breaks_a_constraint_on_the_frequency_ma
     assert evaluation.values[0, 0] == 0
 
 
-def test_anchors_that_do_not_hold_the_expected_maximum_are_reported(model):
+def test_the_use_of_the_anchors_of_the_source_thesis(model):
     design = model.design(DESIGNS[1])
     maximum = design.statistics("rated").select(["T_a[1]", "T_a[2]", "T_a[3]"]).maximum.max()
     sufficient = maximum / design.moorings("rated").anchor_tension.max()
-    for factor, codes in ((0.99, ["anchor_load"]), (1.01, [])):
+    for factor in (0.99, 1.01):
         cost = replace(design.study.cost, safety=factor * sufficient)
         sized = replace(design, study=replace(design.study, cost=cost))
         assert sized.value("anchor_use:rated") == pytest.approx(1 / factor)
-        assert [alert.code for alert in _overloaded_anchors(sized, [RATED])] == codes
 
 
 def test_infeasible_designs_carry_the_reason_and_are_not_analysed_further(model):

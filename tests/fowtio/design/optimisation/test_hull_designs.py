@@ -16,18 +16,16 @@ from fowtio.design.optimisation.run import designs_of, optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
 from fowtio.errors import CaseError
 from fowtio.report.folder import write_document
-from fowtio.resources import case_folder
 from fowtio.study.hull.file import changed_hull, hull_dimensions, read_hull
 from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
-
-SITES = case_folder("sites")
+from tests.support import SEARCHES
 
 
 @pytest.fixture(scope="module")
 def study():
     """The study with the controller, in two states and with lines that follow quasi-statically."""
-    whole = fowtio.load_optimisation("controller")
+    whole = fowtio.load_optimisation(SEARCHES / "controller.opt")
     return replace(whole, cases=whole.cases[:2], probabilities={"rated": 0.5}, line_dynamics=False)
 
 
@@ -41,14 +39,14 @@ def reference(model):
     return model.reference()
 
 
-@pytest.mark.parametrize("name", ["controller", "spar", "barge", "tlp"])
 @pytest.mark.extended
-def test_the_shipped_studies_start_at_their_hull(name):
-    """Every variable has its value in the hull file within its bounds, on the grid."""
-    found = designs_of(fowtio.load_optimisation(name))
-    space, names = found.space("hull"), found.names
-    start = np.array([found.study.dimensions[n][0] for n in names])
-    assert space.designs(space.indices(start))[0] == pytest.approx(start)
+def test_the_study_of_the_guide_starts_at_its_hull():
+    """Every variable has its value in the hull file within its bounds."""
+    found = designs_of(fowtio.load_optimisation("three_columns"))
+    (space,) = map(found.space, found.study.spaces)
+    start = np.array([found.study.dimensions[n][0] for n in found.names])
+    # A variable without a spacing has a grid of at least a thousand steps.
+    assert space.designs(space.indices(start))[0] == pytest.approx(start, rel=1e-3)
 
 
 @pytest.mark.parametrize(
@@ -132,7 +130,7 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
 
 
 def test_a_changed_hull_file_keeps_the_rest():
-    path = SITES / "barge_5mw.toml"
+    path = SEARCHES / "barge_5mw.toml"
     text = changed_hull(path, {"length": 44.5, "mooring.offset": 7.0})
     assert "length = 44.5  # along x" in text
     different = [
@@ -157,9 +155,9 @@ def test_a_spar_by_its_dimensions(tmp_path):
     ],
 )
 def test_errors_of_a_study_with_a_hull_file(tmp_path, old, new, words):
-    for file in SITES.glob("s*"):
+    for file in SEARCHES.glob("s*"):
         (tmp_path / file.name).write_text(file.read_text())
-    text = (SITES / "controller.opt").read_text()
+    text = (SEARCHES / "controller.opt").read_text()
     assert old in text
     (tmp_path / "my.opt").write_text(text.replace(old, new, 1))
     with pytest.raises(CaseError, match=words):

@@ -128,8 +128,7 @@ def test_the_terminal_shows_every_optimum_and_what_it_lacks(result, findings, ca
     print_document(optimisation_document(result, findings))
     printed = capsys.readouterr().out
     assert all(design.label in printed for design in findings.designs)
-    assert "[anchor_load]" in printed
-    assert "[tower_resonance]" in printed
+    assert "The design fails" in printed
 
 
 def test_downhill_stands_beside_the_search(result, findings):

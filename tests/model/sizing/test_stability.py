@@ -1,0 +1,98 @@
+"""Righting moments and the seat of the tower, against closed forms."""
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+from scipy.integrate import quad
+from scipy.optimize import brentq
+
+from model.sizing import families
+from model.sizing.joined_hull import JoinedHull
+from model.sizing.members import MemberLayout
+from model.sizing.stability import intact_stability, righting_levers
+
+LENGTH, WIDTH, DRAFT = 90.0, 40.0, 6.0  # with as much freeboard, the deck edge is immersed at 17°
+VOLUME = LENGTH * WIDTH * DRAFT
+CENTRE_HEIGHT = 8.0
+BOX = families.barge(LENGTH, WIDTH, DRAFT, freeboard=DRAFT)
+
+
+def box_lever(heel):
+    """The wall-sided formula. Beyond the deck edge, it holds for the box that lies on its side."""
+
+    def about_centre(width, draft, angle):
+        return np.sin(angle) * (width**2 / (12 * draft) * (1 + np.tan(angle) ** 2 / 2) - draft / 2)
+
+    if np.tan(heel) < 2 * DRAFT / WIDTH:
+        return about_centre(WIDTH, DRAFT, heel) - CENTRE_HEIGHT * np.sin(heel)
+    return -about_centre(2 * DRAFT, WIDTH / 2, np.pi / 2 - heel) - CENTRE_HEIGHT * np.sin(heel)
+
+
+def overlapping_halves():
+    def half(name, first, last):
+        return MemberLayout(
+            name=name,
+            joints=np.array([[first, 0.0, 0.0], [last, 0.0, 0.0]]),
+            stations=np.array([0.0, 1.0]),
+            size=np.array([[WIDTH, 2 * DRAFT]] * 2),
+            wall=np.full(2, 0.02),
+            rectangular=True,
+        )
+
+    halves = half("aft", -LENGTH / 2, 10.0), half("fore", -10.0, LENGTH / 2)
+    return JoinedHull.of(halves, fairleads=np.zeros((0, 3)))
+
+
+@pytest.mark.parametrize("hull", [lambda: BOX, overlapping_halves], ids=["barge", "members"])
+def test_a_box_has_its_closed_form_before_and_after_the_deck_edge_is_immersed(hull):
+    heel = np.radians([2.0, 10.0, 16.0, 18.0, 30.0, 60.0, 85.0])
+    centre = np.array([0.0, 0.0, CENTRE_HEIGHT])
+    (levers,) = righting_levers(hull().surface(12), VOLUME, centre, np.radians([90.0]), heel)
+    # The waterline is iterated to 1e-6 of the volume.
+    assert levers == pytest.approx([box_lever(angle) for angle in heel], rel=1e-4)
+
+
+def test_the_area_ratio_of_a_box_is_that_about_its_long_axis():
+    wind_lever = 1.5
+    found = intact_stability(
+        BOX, volume=VOLUME, weight=1e8, centre_height=CENTRE_HEIGHT, wind_moment=1e8 * wind_lever
+    )
+    limit = brentq(lambda heel: box_lever(heel) - wind_lever * np.cos(heel), 0.4, 1.5)
+    ratio = quad(box_lever, 0, limit)[0] / (wind_lever * np.sin(limit))
+    assert (np.degrees(found.direction), found.required_ratio) == (90, 1.4)
+    # The curves are interpolated between angles 2° apart.
+    assert (found.limit_angle, found.area_ratio) == pytest.approx((limit, ratio), rel=3e-3)
+
+
+def test_a_wind_that_capsizes_the_hull_gives_a_ratio_below_one():
+    found = intact_stability(BOX, volume=VOLUME, weight=1.0, centre_height=8.0, wind_moment=9.0)
+    assert 0 < found.area_ratio < 1
+
+
+@pytest.mark.parametrize("hull", [families.oc4(), families.barge(40.0, 40.0, 5.0, moonpool=16.0)])
+def test_the_first_lever_is_that_of_the_metacentric_height(hull):
+    heel, centre = np.radians([0.5]), np.array([*hull.centre_of_buoyancy[:2], -2.0])
+    ((lever,),) = righting_levers(hull.surface(12), hull.volume, centre, np.zeros(1), heel)
+    metacentre = hull.centre_of_buoyancy[2] + hull.waterplane[0, 0] / hull.volume
+    # Circles are polygons of 12 corners.
+    assert lever == pytest.approx((metacentre + 2.0) * np.sin(heel[0]), rel=2e-3)
+
+
+def test_the_tower_is_as_wide_as_the_member_below_it():
+    oc4 = families.oc4()
+    assert oc4.seat_width(np.array([0.0, 0.0, 10.0])) == 6.5  # NREL/TP-5000-60601
+    assert oc4.seat_width(np.array([1.0, 0.0, 10.0])) == 4.5
+    assert oc4.seat_width(oc4.deck_points[np.argmax(oc4.deck_points[:, 2])]) == pytest.approx(12)
+    assert BOX.seat_width(np.array([0.0, 5.0, 10.0])) == WIDTH - 10.0
+
+
+def test_the_air_gap_points_lie_on_top_of_a_column_of_several_segments():
+    lowest = families.cylinder("column", -20.0, 2.0, 10.0)
+    step = np.array([0.0, 0.0, 3.0])
+    above = [
+        replace(lowest, start=lowest.end + k * step, end=lowest.end + (k + 1) * step)
+        for k in range(3)
+    ]
+    hull = replace(BOX, members=(lowest, *above))
+    assert hull.deck_points.tolist() == [(lowest.end + 3 * step).tolist()]
