@@ -128,18 +128,18 @@ def excited_spectra(outputs: LinearOutputs, omega: np.ndarray, spectra: np.ndarr
 
 
 def response_peaks(
-    outputs: LinearOutputs, omega: np.ndarray, spectra: np.ndarray
+    outputs: LinearOutputs, omega: np.ndarray, spectra: np.ndarray, *, dynamic_lines: bool
 ) -> list[list[Peak]]:
     """Return the unresolved peaks of the PSDs (..., channels, frequencies), by load case.
 
     The rotor channels are omitted, because their simulated spectra have peaks of sampling noise.
-    A line has many resonances of its own, which add small cycles. They change neither its damage
-    nor its extremes unless they matter for the largest variance of any tension.
+    `dynamic_lines` have many resonances of their own, which add small cycles. These change neither
+    damage nor extremes unless they matter for the largest variance of any tension.
     """
     spectra = excited_spectra(outputs, omega, spectra)
     spectra[..., np.isin(outputs.names, ROTOR_CHANNELS), :] = 0.0
     by_case = spectra.reshape(-1, *spectra.shape[-2:])
-    of_lines = is_tension(outputs.names)
+    of_lines = is_tension(outputs.names) & dynamic_lines
     largest = (by_case[:, of_lines] @ integration_weights(omega)).max(axis=1, initial=0.0)
     scales = np.outer(largest * _TENSION_TOLERANCE / PEAK_TOLERANCE, of_lines)
     return [

@@ -62,7 +62,8 @@ def solve_accurately(
 
     # Each of the other load cases gets a finer grid if its spectra have narrow peaks.
     spectra = np.stack([result.fixed_frame_spectra for result in results])
-    all_peaks = response_peaks(batch.point.outputs, batch.omega, spectra)
+    is_dynamic = results[0].response.lines is not None
+    all_peaks = response_peaks(batch.point.outputs, batch.omega, spectra, dynamic_lines=is_dynamic)
     for result, peaks in zip(results, all_peaks, strict=True):
         alone = replace(batch, cases=[result.case])
         unresolved = tuple(peak for peak in peaks if peak.error > ALERT_TOLERANCE)

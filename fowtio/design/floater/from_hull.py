@@ -41,6 +41,7 @@ from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
 from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
 from model.sizing.anchors import SAFETY
@@ -107,18 +108,6 @@ class NewStudy:
         return memory_cached("quick coefficients", input_key(hull, water), compute, count=4)
 
     @property
-    def seat_width(self) -> float:
-        """Largest diameter of a tower that the member below it supports [m]."""
-        structure = self.turbine.structure
-        base = np.append(structure.reference_point[:2], structure.tower.base_height)
-        return self.platform.hull.seat_width(base)
-
-    @property
-    def tower_fit(self) -> float:
-        """Diameter of the tower base over the `seat_width`."""
-        return self.turbine.base_tube[0] / self.seat_width
-
-    @property
     def heel(self) -> float:
         """Heel under the maximum thrust [rad]."""
         turbine, mass = self.turbine, self.turbine.mass
@@ -135,8 +124,12 @@ class NewStudy:
     @cached_property
     def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items at the default prices, with anchors for the steady load."""
+        return self.priced(anchor_tension=0.0)
+
+    def priced(self, anchor_tension: float) -> tuple[CostItem, ...]:
+        """Return the `cost_items` with anchors that also hold a design tension [N]."""
         moorings = self.moorings
-        capacity = anchor_design_load(self.platform, self.loaded_lines, SAFETY)
+        capacity = max(anchor_design_load(self.platform, self.loaded_lines, SAFETY), anchor_tension)
         floater = floater_cost(self.platform, moorings.sections, moorings.kind, capacity)
         return (*floater, tower_cost(tube_of(self.turbine.structure.tower)))
 
@@ -151,12 +144,13 @@ class NewStudy:
         return (*self._fit_alerts(), *self._yaw_alerts(), *self.tuning_alerts)
 
     def _fit_alerts(self) -> Iterator[Alert]:
-        if self.tower_fit > WIDEST_TOWER:
+        (diameter, _), width = self.turbine.base_tube, self.turbine.seat_width(self.platform.hull)
+        if diameter > WIDEST_TOWER * width:
             yield Alert(
                 severity=WARNING,
                 code="margin",
-                message=f"The tower base of {self.turbine.base_tube[0]:.3g} m is wider than the"
-                f" member below it, which supports {self.seat_width:.3g} m.",
+                message=f"The tower base of {diameter:.3g} m is wider than the"
+                f" member below it, which supports {width:.3g} m.",
                 remedy="Widen that member, or give a narrower tower in the table [tower].",
             )
 
@@ -222,11 +216,14 @@ class NewStudy:
             )
         return (*notes, *self.tuning)
 
-    def model(self, options: Options = DESIGN_OPTIONS) -> Model:
+    def model(self, options: Options | None = None) -> Model:
         """Return the model, whose tower has the mode shapes on this floater by finite elements.
 
         Without `options`, it is that of the written study, with line dynamics and wave drift.
         """
+        if options is None:
+            points = tuple(map(tuple, self.platform.hull.deck_points))
+            options = replace(DESIGN_OPTIONS, extras=ExtraOutputs(air_gap_points=points))
         # This is the yaw stiffness that the delta connections (crowfeet) of the lines add.
         legs = leg_stiffness(self.moorings, self.legs)
         hydro, platform = self.hydro, self.platform

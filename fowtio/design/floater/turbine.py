@@ -115,6 +115,13 @@ class Turbine:
         tube = tube_of(tower)
         return round(float(tube.diameter[0]), 9), round(float(tube.wall[0]), 9)
 
+    def seat_width(self, hull: Hull) -> float:
+        """Return the largest diameter [m] of its tower that the member below it supports."""
+        structure = self.structure
+        return hull.seat_width(
+            np.append(structure.reference_point[:2], structure.tower.base_height)
+        )
+
     def mounted(self, base: np.ndarray, tube: TowerTube | None = None) -> Turbine:
         """Return the turbine with its tower base at a point (3,) [m], and with another tower."""
         old = self.structure.tower

@@ -87,9 +87,9 @@ class HullVariants:
         sections = new.moorings.sections
         return as_if_written(new.model(options), hull, self.turbine, sections, self.study)
 
-    def cost(self, values: Mapping[str, float]) -> float:
-        """Return its cost at the default prices [EUR]."""
-        return total_cost(self._proposal(values).cost_items)
+    def cost(self, values: Mapping[str, float], anchor_tension: float) -> float:
+        """Return its cost at the default prices [EUR], with anchors for a design tension [N]."""
+        return total_cost(self._proposal(values).priced(anchor_tension))
 
     def _proposal(self, values: Mapping[str, float]) -> NewStudy:
         changes = {self.names[name]: float(value) for name, value in values.items()}

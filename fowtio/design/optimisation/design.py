@@ -223,8 +223,9 @@ class Design:
 
     @property
     def tower_fit(self) -> float:
-        """Diameter of the tower base over the width below it; NaN without a hull file."""
-        return self.foundation.proposal.tower_fit if self.foundation.proposal else np.nan
+        """Diameter of the tower base over the width of the member below it."""
+        turbine = self.foundation.proposal.turbine if self.foundation.proposal else self.turbine
+        return turbine.base_tube[0] / turbine.seat_width(self.floater.hull)
 
     @cached_property
     def anchor_design_load(self) -> float:
@@ -238,8 +239,7 @@ class Design:
         steady = anchor_design_load(self.floater, loaded, self.study.cost.safety)
         if proposal is None or not any(case.safety for case in self.basis.cases):
             return steady
-        moorings = (self.verified_loads or self.lifetime).moorings
-        return max([steady, *(anchor.tension for anchor in (moorings.anchors if moorings else ()))])
+        return max(steady, (self.verified_loads or self.lifetime).anchor_tension)
 
     @cached_property
     def cost_items(self) -> tuple[CostItem, ...]:

@@ -211,7 +211,8 @@ def optimise_study(
     if isinstance(model, HullFileDesigns) and history:
         model = _prepared(model, history)
     reference = model.reference()
-    reference_values = {name: reference.value(name) for name in _reference_names(study)}
+    with prefixed("reference"):
+        reference_values = {name: reference.value(name) for name in _reference_names(study)}
 
     done: dict[str, StageResult] = {}
     for stage in (s for s in study.stages if s.name in wanted):
@@ -407,7 +408,8 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     model = designs_of(study)
     reference = model.reference()
     for name in _reference_names(study):
-        reference.value(name)  # raises if the quantity cannot be computed
+        if not (study.hull and name == "cost"):  # its anchors would need the whole verdict
+            reference.value(name)  # raises if the quantity cannot be computed
 
     # A limit may refer only to the reference or to an earlier stage.
     sizes: dict[str, int] = {}

@@ -204,6 +204,12 @@ class LifetimeLoads:
             factor=settings.design_factor,
         )
 
+    @property
+    def anchor_tension(self) -> float:
+        """The largest design tension at any anchor [N]; 0 without design load cases."""
+        anchors = self.moorings.anchors if self.moorings else ()
+        return max((anchor.tension for anchor in anchors), default=0.0)
+
     @cached_property
     def stability(self) -> IntactStability | None:
         """The righting and heeling moments; None for tension legs, or without a hull file."""

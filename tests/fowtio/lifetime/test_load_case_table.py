@@ -262,7 +262,9 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(study):
     *operating, storm = study.loads.cases
     cases = [*operating, replace(storm, sea=replace(storm.sea, significant_height=7.0))]
     found = fatigue_study(replace(study.source, limits=limits), cases=cases, settings=settings)
-    assert [row.result for row in found.criteria.values()] == 8 * ["passed"] + ["failed"]
+    results = [row.result for row in found.criteria.values()]
+    assert results == [*8 * ["passed"], "attention", "failed"]
+    assert found.criteria["Intact stability"].doubt == "not checked"
     assert found.criteria["Frequency margin"].doubt == "part-load resonance"
     found = replace(found, settings=replace(found.settings, frequency_margin=0.0))
     assert found.verdict.result == "passed"

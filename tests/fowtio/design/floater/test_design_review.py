@@ -43,7 +43,7 @@ def loads(new):
 
 
 def test_a_tower_that_is_wider_than_its_column_is_reported(new):
-    assert new.tower_fit == pytest.approx(9.5 / 8.0)
+    assert new.turbine.seat_width(new.platform.hull) == 8.0
     assert any("9.5 m is wider" in alert.message for alert in new.alerts)
 
 

@@ -59,9 +59,11 @@ def test_the_study_of_the_guide_starts_at_its_hull():
 )
 @pytest.mark.extended
 def test_the_source_design_has_its_printed_values(reference, name, printed, tolerance):
-    value = reference.value(name)
-    if name == "cost":  # the thesis does not price the tower
-        value -= reference.cost_items[-1].cost / 1e6
+    if name == "cost":  # the thesis does not price the tower, and its anchors hold the steady load
+        steady = replace(reference, basis=replace(reference.basis, cases=()))
+        value = steady.value(name) - steady.cost_items[-1].cost / 1e6
+    else:
+        value = reference.value(name)
     assert value == pytest.approx(printed, rel=tolerance)
 
 
