@@ -14,6 +14,7 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.building.source import source_of
 from fowtio.study.site import Site
 from model.hydro.coefficients import headings_cover
+from model.hydro.strip.shape import MemberShape
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
 from model.sizing.damage import power_cables
@@ -142,8 +143,9 @@ def _landmarks(model: Model) -> np.ndarray:
     """Return x, y, z and two sizes (parts, 5) of the tower, the hull's members and the lines."""
     mooring, source = model.mooring, source_of(model)
     assert mooring is not None
-    members = model.designed_hull.members if model.designed_hull else ()
-    members = members or (source.members.segments if source and source.members else ())
+    members: Sequence[MemberShape] = source.members.segments if source and source.members else ()
+    if model.designed_hull:
+        members = model.designed_hull.members
     # Diagonal braces are too slender for their handedness to matter, so only the centres count.
     parts = [(*member.points(0.5), member.length, member.diameter) for member in members]
     middles = (mooring.position[mooring.end_a] + mooring.position[mooring.end_b]) / 2

@@ -61,7 +61,7 @@ def intact_stability(
     volume, weight : float
         Displaced volume [m³], and its weight [N].
     centre_height : float
-        Elevation of the centre of gravity, which lies above the centre of buoyancy [m].
+        Elevation of the centre of gravity, on the vertical through the centre of buoyancy [m].
     wind_moment : float
         Heeling moment on the upright floater [N m]. It falls with the cosine of the heel.
     """

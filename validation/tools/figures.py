@@ -84,7 +84,6 @@ OF_COMMANDS = {
     ),
     "tune": (["tune my_study/oc4_operating.fowt --margin 0.2 --overspeed 1.2"], "trade_off.png"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
-    "optimisation": (["optimise three_columns"], "hulls.png"),
     "events": (["simulate my_study/oc4_operating.fowt --case op18 --shutdown 8"], "shutdown*.png"),
     "first_fmu": (
         [
