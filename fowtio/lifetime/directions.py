@@ -151,4 +151,14 @@ def _landmarks(model: Model) -> np.ndarray:
     middles = (mooring.position[mooring.end_a] + mooring.position[mooring.end_b]) / 2
     lines = np.column_stack([middles, mooring.length, mooring.mass_per_length])
     tower = (*model.reference_point, 0.0, 0.0)
-    return np.array([tower, *parts, *lines[~power_cables(mooring)]])
+    return np.array([tower, *parts, *lines[~power_cables(mooring)], *_broadside(model)])
+
+
+def _broadside(model: Model) -> list[tuple[float, ...]]:
+    """Return two landmarks on the axis of the larger added mass, the farther out the larger it is.
+
+    They stand for the shape of an oblong hull, which the centres of its members do not show.
+    """
+    (least, largest), axes = np.linalg.eigh(model.hydro.added_mass[0, :2, :2])
+    x, y = axes[:, 1] * _LEAST_DISTANCE * (largest - least) / (2 * abs(largest) or 1.0)
+    return [(x, y, 0.0, 0.0, 0.0), (-x, -y, 0.0, 0.0, 0.0)]

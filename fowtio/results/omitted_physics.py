@@ -18,30 +18,40 @@ from model.mooring.channels import upper_tensions
 
 OMITTED_PHYSICS = "omitted_physics"
 _HIGH_SEA = 5.0  # m of significant height at full scale; a lower sea rarely sizes the moorings
+_STEEP_SEA = 0.5  # m/s of Hs over Tp; short waves have the largest drift
 
 
 def omitted_physics_alerts(results: Sequence[LoadCaseResult]) -> Iterator[Alert]:
-    """Solve the storm with the largest tension again with that physics, and warn if it matters."""
+    """Solve the governing storm again with that physics, and warn if it matters."""
     storms = [
         item
         for item in results
-        if item.case.wave_height >= _HIGH_SEA * basin_scale(item.model)
+        if _is_severe(item)
         and item.case.sea.band is None  # white noise only identifies a model
         and not item.response.excitation.regular
         and _tension(item)
     ]
     if not storms:
         return
-    storm = max(storms, key=_tension)
-    model, study_lines = with_mooring_physics(storm.model)
+    model, study_lines = with_mooring_physics(storms[0].model)
     if not study_lines:
         return
-    physics, name = " and ".join(study_lines), storm.case.name
-    try:
-        (fuller,) = solve_cases(assemble_model(model, [storm.case], storm.settings)).case_results
-    except FowtioError as error:
-        log.warning(f"the effect of {physics} on {name!r} is unknown: {error}")
+    physics = " and ".join(study_lines)
+    # Wind and current can govern the quasi-static tension, although the waves govern the true one.
+    candidates = max(storms, key=_tension), max(storms, key=lambda item: item.case.wave_height)
+    pairs = []
+    for storm in {item.case: item for item in candidates}.values():
+        try:
+            (fuller,) = solve_cases(
+                assemble_model(model, [storm.case], storm.settings)
+            ).case_results
+            pairs.append((storm, fuller))
+        except FowtioError as error:
+            log.warning(f"the effect of {physics} on {storm.case.name!r} is unknown: {error}")
+    if not pairs:
         return
+    storm, fuller = max(pairs, key=lambda pair: _tension(pair[1]))
+    name = storm.case.name
 
     offsets = [item.largest.get(OFFSET, 0.0) for item in (storm, fuller)]
     lines = upper_tensions(storm.model.mooring, storm.largest)
@@ -67,6 +77,14 @@ def omitted_physics_alerts(results: Sequence[LoadCaseResult]) -> Iterator[Alert]
             effect=max(shortfalls.values()),
             channels=tuple(channels),
         )
+
+
+def _is_severe(item: LoadCaseResult) -> bool:
+    """Return whether a sea is high or steep enough to size the moorings."""
+    scale = basin_scale(item.model)
+    speeds = (sea.height / sea.peak_period for sea in item.case.seas if sea.peak_period)
+    is_steep = max(speeds, default=0.0) > _STEEP_SEA * scale**0.5
+    return is_steep or item.case.wave_height >= _HIGH_SEA * scale
 
 
 def _tension(item: LoadCaseResult) -> float:

@@ -24,6 +24,8 @@ from model.reuse import cached_property
 
 STEEL_DENSITY = 7850.0  # kg/m³
 CONCRETE_DENSITY = 2400.0  # kg/m³
+_BRACE = 0.3  # of the widest member at the surface; a thinner one is no column
+_JOINT = 0.05  # m; members with a smaller gap are attached to each other
 _DENSEST_WATER, _DENSEST_CONCRETE = 1100.0, 4000.0  # kg/m³; a density tells the material
 
 
@@ -192,6 +194,12 @@ class Hull:
         wetted = [m.wetted() for m in self.columns]
         return [(m.end[0], m.end[1], max(m.sides or m.diameters[1:]) / 2) for m in wetted]
 
+    @property
+    def is_column_stabilised(self) -> bool:
+        """Whether the waterplane has several parts that are no braces."""
+        radii = np.array([radius for _, _, radius in self.waterline_circles])
+        return np.count_nonzero(radii > _BRACE * radii.max(initial=0.0)) > 1
+
     def column_radius(self, points: NDArray) -> NDArray:
         """Return the waterline radius [m] of the round column nearest to points (points, 3)."""
         is_round = not any(column.sides for column in self.columns)
@@ -203,27 +211,32 @@ class Hull:
 
     @property
     def deck_points(self) -> NDArray:
-        """Air-gap points (points, 3): tops of round columns, corners of rectangular ones [m]."""
-        points = []
-        for column in self.columns:
-            top = self._top_segment(column)
-            a, b = top.size[1] / 2 if top.sides else (0.0, 0.0)
-            corners = dict.fromkeys([(a, b), (-a, b), (-a, -b), (a, -b)])  # one, if it is round
-            points += [top.end + np.array(corner) @ top.frame[:2] for corner in corners]
-        if not points and self.tower_base is not None:  # all members at the surface are inclined
-            points = [self.tower_base]
-        return np.reshape(points, (-1, 3)).round(6) + 0.0
+        """Air-gap points (points, 3) [m]: tops of round columns, and upper corners of boxes."""
+        at_surface = [m for m in self.members if not m.hole and m.bottom <= 0 < _corners(m)[0, 2]]
+        widest = max((member.diameter for member in at_surface), default=0.0)
+        points: list[NDArray] = []
+        for member in at_surface:
+            if member.upright or member.diameter > _BRACE * widest:
+                top = self._top_segment(member)
+                points += list(_corners(top)[:4]) if top.sides else [top.end]
+        distinct = dict.fromkeys(tuple(point.round(6) + 0.0) for point in points)
+        return np.reshape(list(distinct), (-1, 3))
 
     def _top_segment(self, member: Member) -> Member:
-        """Return the highest of the upright members that continue one."""
-        above = (m for m in self.members if m.upright and np.allclose(m.start, member.end))
-        return self._top_segment(following) if (following := next(above, None)) else member
+        """Return the highest of the members that continue one along its axis."""
+        for other in self.members:
+            *across, along = other.frame @ (member.end - other.start)
+            contains_end = along > -_JOINT and np.hypot(*across) < other.diameter / 2
+            is_parallel = other.frame[2] @ member.frame[2] > 0.95
+            if contains_end and is_parallel and other.end[2] > member.end[2] and not other.hole:
+                return self._top_segment(other)
+        return member
 
     def seat_width(self, base: NDArray) -> float:
         """Return the largest diameter [m] of a tower at a point (3,) that the hull supports.
 
-        The tower stands on the highest upright member below it, or else on the beams that meet
-        there. The result is infinite if the hull has neither.
+        The tower stands on an upright member that reaches it, on the beams that meet there, or else
+        on the highest upright member below it. The result is infinite if the hull has none.
         """
         seats = []
         for member in (m for m in self.members if not m.hole):
@@ -234,7 +247,7 @@ class Hull:
                 offset = np.abs(local[:2]) if member.sides else np.hypot(*local[:2])
                 seats.append((min(member.end[2], base[2]), float((size - 2 * offset).min())))
             elif not member.upright and np.linalg.norm(base - member.points(along)) < size.max():
-                seats.append((-np.inf, float(size[0])))
+                seats.append((base[2] - _JOINT, float(size[0])))
         _, width = max((seat for seat in seats if seat[1] > 0), default=(0.0, np.inf))
         return width
 
@@ -385,6 +398,14 @@ class Hull:
             )
         level = brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
         return level, filled(level)
+
+
+def _corners(member: Member) -> NDArray:
+    """Return the corners (8, 3) of the box around a member [m], the highest first."""
+    signs = np.array([(1, 1), (-1, 1), (-1, -1), (1, -1)]) / 2
+    ends = np.array([member.end, member.start])[:, None]
+    corners = (ends + (signs * member.size[::-1, None]) @ member.frame[:2]).reshape(8, 3)
+    return corners[np.argsort(-corners[:, 2].round(6), kind="stable")]
 
 
 def structure_moments(members: Sequence[Member]) -> NDArray:

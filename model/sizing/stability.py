@@ -37,7 +37,8 @@ class IntactStability:
     limit_angle : float
         The second intercept of the two curves, or else the last angle [rad].
     area_ratio, required_ratio : float
-        Area under the righting moment over that under the heeling moment, up to that angle.
+        Area under the righting moment over that under the heeling moment, up to that angle;
+        0 if the upright hull is unstable.
     """
 
     heel: NDArray
@@ -72,6 +73,7 @@ def intact_stability(
     areas = cumulative_trapezoid(righting, _HEEL, initial=0.0)
     to_limit = [np.interp(limit, _HEEL, area) for limit, area in zip(limits, areas, strict=True)]
     ratios = np.array(to_limit) / (wind_moment * np.sin(limits))
+    ratios[righting[:, 1] <= 0] = 0.0  # the righting moment must be positive from upright
     worst = int(ratios.round(4).argmin())  # the first of equivalent directions
     return IntactStability(
         heel=_HEEL,
@@ -80,7 +82,7 @@ def intact_stability(
         direction=float(_DIRECTIONS[worst]),
         limit_angle=float(limits[worst]),
         area_ratio=float(ratios[worst]),
-        required_ratio=COLUMN_STABILISED if len(hull.waterline_circles) > 1 else OTHER_HULLS,
+        required_ratio=COLUMN_STABILISED if hull.is_column_stabilised else OTHER_HULLS,
     )
 
 

@@ -64,3 +64,9 @@ def test_the_verdict_has_the_largest_offset_of_all_directions(model):
     assert study.criteria["Offset"].case.name == "rated-60deg"
     for name in ("Offset", "Line tension"):  # the torque of the rotor disturbs the symmetry
         assert study.criteria[name].value == pytest.approx(expected[name].value, rel=0.01)
+
+
+def test_an_oblong_hull_keeps_only_its_own_planes_of_symmetry(model):
+    added_mass = model.hydro.added_mass * np.diag([1.0, 1.5, 1.0, 1.0, 1.0, 1.0])
+    oblong = replace(model, hydro=replace(model.hydro, added_mass=added_mass))
+    assert degrees(oblong) == [60, 120, 180]

@@ -32,6 +32,24 @@ def test_a_storm_is_marked_until_the_advised_lines_are_added(oc4_folder, tmp_pat
     assert 1e3 * float(stated) == pytest.approx(advised[0].largest["T[2]"], rel=5e-3)  # 3 digits
 
 
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("rows", "governing"),
+    [
+        ("steep jonswap 4.9 8 0\n", "steep"),
+        # The current gives the larger quasi-static tension.
+        ("storm jonswap 10 14 0\nswell jonswap 5 18 1.1\n", "storm"),
+    ],
+)
+def test_the_governing_severe_sea_is_named(oc4_folder, tmp_path, rows, governing):
+    (tmp_path / "study.fowt").write_text(
+        f'--- FOWTIO STUDY FILE ---\nSeas\n"{oc4_folder}/input/oc4.fst" Deck\n'
+        f"--- LOAD CASES ---\nName Spectrum Hs Tp Current\n{rows}"
+    )
+    alerts = fowtio.run_study(tmp_path / "study.fowt").alerts
+    assert [alert.states for alert in alerts if alert.code == OMITTED_PHYSICS] == [(governing,)]
+
+
 @pytest.mark.reference("decks")
 def test_the_warning_on_thick_columns_has_the_size_of_their_diffraction():
     model = fowtio.build(SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi/IEA-22-280-RWT-Semi.fst")

@@ -96,3 +96,27 @@ def test_the_air_gap_points_lie_on_top_of_a_column_of_several_segments():
     ]
     hull = replace(BOX, members=(lowest, *above))
     assert hull.deck_points.tolist() == [(lowest.end + 3 * step).tolist()]
+
+
+def test_leaning_and_overlapping_columns_have_air_gap_points_but_braces_have_none():
+    column = families.cylinder("column", -20.0, 3.0, 10.0)
+    upper = families.cylinder("upper", 2.0, 15.0, 10.0)
+    leaning = replace(column, start=np.array([30.0, 0, -20]), end=np.array([40.0, 0, 12]))
+    brace = replace(leaning, end=np.array([5.0, 0, 9]), diameter=1.5)
+    hull = replace(BOX, members=(column, upper, leaning, brace))
+    assert hull.deck_points.tolist() == [[0, 0, 15], [40, 0, 12]]
+
+
+def test_a_barge_of_horizontal_boxes_has_air_gap_points_at_the_corners_of_its_deck():
+    points = overlapping_halves().deck_points
+    assert (points[:, 2] == DRAFT).all()
+    assert np.abs(points).max(axis=0).tolist() == [LENGTH / 2, WIDTH / 2, DRAFT]
+
+
+def test_a_hull_that_is_unstable_upright_has_no_area_ratio():
+    hull = families.barge(40.0, 40.0, 15.0, freeboard=18.0)
+    metacentre = 40.0**2 / (12 * 15.0) - 7.5
+    found = intact_stability(
+        hull, volume=hull.volume, weight=2.4e8, centre_height=metacentre + 0.1, wind_moment=7e7
+    )
+    assert found.area_ratio == 0
