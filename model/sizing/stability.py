@@ -1,7 +1,6 @@
 """Intact stability: the righting moment of a hull at large angles of heel, against the wind.
 
-Source: IMO, Code for the Construction and Equipment of Mobile Offshore Drilling Units (MODU Code),
-2009, sections 3.2 and 3.3.1.
+Source: IMO MODU Code, sections 3.2 and 3.3.1.
 
 Theory: docs/reference/design_criteria.md#intact-stability
 """

@@ -12,7 +12,7 @@ from tests.support.models import shared_model
 SEA = fowtio.SeaState(significant_height=3.6, peak_period=10.5)
 CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)
 WINDY = fowtio.LoadCase(name="windy", wind_speed=18.0, turbulence="B", sea=SEA)
-COARSE = fowtio.Settings(frequency_count=120, realisations=32)
+COARSE = fowtio.Settings(frequency_count=120, realisations=32, wind_grid=17)
 KEYS = {
     "mean": "mean",
     "std": "std",

@@ -117,13 +117,18 @@ def test_modes_that_the_study_locks_are_reported(deck):
     assert [name for name in switches if name in notes] == ["FlapDOF2", "EdgeDOF", "DrTrDOF"]
 
 
-@pytest.mark.parametrize(
-    ("name", "value", "text"),
-    [("YawDOF", "True", "nacelle is locked"), ("NumBl", "2", "root moments are not among")],
-)
-def test_what_the_structure_cannot_have_gives_a_warning(deck, name, value, text):
-    samples.set_value(deck / "ElastoDyn.dat", name, value)
-    assert text in reported(deck / "oc4.fst")
+def test_what_the_structure_cannot_have_gives_a_warning(deck):
+    samples.set_value(deck / "ElastoDyn.dat", "NumBl", "2")
+    assert "root moments are not among" in reported(deck / "oc4.fst")
+
+
+@pytest.mark.extended
+def test_a_free_nacelle_gives_a_warning_with_air_loads_and_else_a_note(deck):
+    for name in ("ElastoDyn.dat", "ElastoDyn_Operation.dat"):
+        samples.set_value(deck / name, "YawDOF", "True")
+    samples.set_value(deck / "ServoDyn.dat", "YawSpr", "0")
+    assert "nacelle is locked" in reported(deck / "operating.fst")
+    assert "nacelle is locked" in reported(deck / "oc4.fst", "info")
 
 
 @pytest.mark.extended
