@@ -68,7 +68,8 @@ def interpolation_gain(cells: np.ndarray) -> np.ndarray:
     """Return the mean amplitude that cubic interpolation keeps of a wave.
 
     `cells` is the spacing of the grid over the wavelength. This is the Fourier transform of the
-    kernel of Keys (1981). OpenFAST 4 interpolates linearly, and loses more.
+    kernel of R. G. Keys, Cubic convolution interpolation for digital image processing (1981).
+    OpenFAST 4 interpolates linearly, and loses more.
     """
     return np.sinc(cells) ** 3 * (3 * np.sinc(cells) - 2 * np.cos(np.pi * cells))
 

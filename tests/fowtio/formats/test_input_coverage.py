@@ -128,7 +128,7 @@ def test_a_free_nacelle_gives_a_warning_with_air_loads_and_else_a_note(deck):
         samples.set_value(deck / name, "YawDOF", "True")
     samples.set_value(deck / "ServoDyn.dat", "YawSpr", "0")
     assert "nacelle is locked" in reported(deck / "operating.fst")
-    assert "nacelle is locked" in reported(deck / "oc4.fst", "info")
+    assert "small effect: YawDOF" in reported(deck / "oc4.fst", "info")
 
 
 @pytest.mark.extended
