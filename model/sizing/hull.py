@@ -198,7 +198,7 @@ class Hull:
     def is_column_stabilised(self) -> bool:
         """Whether the waterplane has several parts that are no braces."""
         radii = np.array([radius for _, _, radius in self.waterline_circles])
-        return np.count_nonzero(radii > _BRACE * radii.max(initial=0.0)) > 1
+        return int(np.count_nonzero(radii > _BRACE * radii.max(initial=0.0))) > 1
 
     def column_radius(self, points: NDArray) -> NDArray:
         """Return the waterline radius [m] of the round column nearest to points (points, 3)."""
