@@ -15,6 +15,10 @@ k/ω times the power that the body takes from it.
 Waves that a column throws back push it on. Their mean force is that on a fixed cylinder of the same
 radius, over the depth of the column.
 
+Every first-order quantity is linear in its causes: the incident wave of each frequency, and the
+displacement, velocity and acceleration of the platform. The sums over the elements are therefore
+formed once for a heading, for each pair of causes, and then serve any motion.
+
 Source: Rainey (1989), for forces on slender members from the energy of the water;
 MacCamy and Fuchs (1954); Longuet-Higgins and Stewart (1962), for long waves that travel with the
 groups.
@@ -25,6 +29,7 @@ Theory: docs/theory/theory.md#waves
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import lru_cache
 
 import numpy as np
 import scipy
@@ -33,12 +38,15 @@ from numpy.typing import NDArray
 from model.conventions import point_motion, skew
 from model.environment.airy import depth_profiles, group_velocity, wave_kinematics, wavenumber
 from model.hydro.far_field import far_field_drift
+from model.reuse import read_only
 
 _ORDERS = np.arange(12)  # of the waves around a column, enough up to k a = 5
 _AROUND = np.linspace(0, 2 * np.pi, 72, endpoint=False)  # rad
 _X, _Y, _Z = range(3)
 _DEEP = 1e5  # m, deep for any wave
 _LONG = 200  # wavenumbers of long waves that forces are interpolated between
+_MOTION_CAUSES = 18  # displacement, velocity and acceleration in the six degrees of freedom
+_KEPT_HEADINGS = 24  # the sums of one take 3 MB for 95 frequencies
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -100,18 +108,54 @@ def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: 
     (frequencies, frequencies, 6) complex array
         T(ω, ω') about the moving reference point, in fixed axes [N/m², N m/m²].
     """
+    force, momentum, bound_waves = _summed_terms(members, tuple(omega), heading)
+    # The amplitudes (frequencies, causes) of the causes in a regular wave of each frequency
+    rate = 1j * omega[:, None]
+    causes = np.hstack([np.eye(len(omega)), motion, rate * motion, rate**2 * motion])
+    force, momentum = (
+        np.einsum("ia,abd,jb->ijd", causes, term, causes.conj(), optimize=True)
+        for term in (force, momentum)
+    )
     d_dt = 1j * np.subtract.outer(omega, omega)[..., None]  # at the difference frequencies
-    force, momentum = _submerged_terms(members, omega, heading, motion)
-    waterline_force, waterline_momentum = _waterline_terms(members, omega, heading, motion)
-    quadratic = force + waterline_force - d_dt * (momentum + waterline_momentum)
-    return quadratic + _bound_wave_qtf(members, omega, heading)
+    return force - d_dt * momentum + bound_waves
+
+
+@lru_cache(maxsize=_KEPT_HEADINGS)
+def _summed_terms(
+    members: DriftMembers, frequencies: tuple[float, ...], heading: float
+) -> tuple[NDArray, NDArray, NDArray]:
+    """Return force and fluid momentum (causes, causes, 6), and the QTF of the bound waves."""
+    omega = np.array(frequencies)
+    force, momentum = _submerged_terms(members, omega, heading)
+    waterline_force, waterline_momentum = _waterline_terms(members, omega, heading)
+    bound_waves = _bound_wave_qtf(members, omega, heading)
+    return read_only((force + waterline_force, momentum + waterline_momentum, bound_waves))
+
+
+def _unit_motions(omega: NDArray) -> NDArray:
+    """Return the platform's displacement (causes, 6) per unit of each cause."""
+    return np.eye(len(omega) + _MOTION_CAUSES, 6, k=-len(omega))
+
+
+def _due_to_waves(values: NDArray) -> NDArray:
+    """Extend values (frequencies, ...) that only the incident waves cause to (causes, ...)."""
+    return np.concatenate([values, np.zeros((_MOTION_CAUSES, *values.shape[1:]))])
+
+
+def _rate(values: NDArray, omega: NDArray) -> NDArray:
+    """Return the time derivative (causes, ...) of a quantity that does not depend on acceleration.
+
+    What is proportional to the platform's displacement becomes so to its velocity, and so on.
+    """
+    of_waves, of_motions = np.split(values, [len(omega)])
+    return np.concatenate([(1j * omega * of_waves.T).T, np.roll(of_motions, 6, axis=0)])
 
 
 def _product_qtf(left: NDArray, right: NDArray) -> NDArray:
     """Return the difference-frequency QTF of a sum of products of first-order quantities.
 
-    T(ω, ω') = Σ (a(ω) b*(ω') + a*(ω') b(ω)) / 4, where a is `left` (frequencies, outputs, terms)
-    and b is `right` (frequencies, terms). T has the shape (frequencies, frequencies, outputs).
+    T(ω, ω') = Σ (a(ω) b*(ω') + a*(ω') b(ω)) / 4, where a is `left` (causes, outputs, terms)
+    and b is `right` (causes, terms). T has the shape (causes, causes, outputs).
     """
     first_term = np.einsum("idm,jm->ijd", left, right.conj(), optimize=True) / 4
     return first_term + first_term.conj().swapaxes(0, 1)
@@ -124,11 +168,11 @@ def _incident_flow(
 
     Returns
     -------
-    velocity : (frequencies, points, 3) complex array
+    velocity : (causes, points, 3) complex array
         Water velocity v [m/s per m].
-    gradient : (frequencies, points, 3, 3) complex array
+    gradient : (causes, points, 3, 3) complex array
         Entry [i, j] is ∂v_i/∂x_j [1/s per m].
-    pressure_head : (frequencies, points) complex array
+    pressure_head : (causes, points) complex array
         Dynamic pressure over ρ g, which equals the elevation at z = 0 [m per m].
     """
     k = wavenumber(omega, members.depth, members.gravity)
@@ -142,13 +186,13 @@ def _incident_flow(
     # Irrotational flow has a symmetric gradient, and incompressible flow has no divergence.
     gradient[..., :, _Z] = gradient[..., _Z, :]
     gradient[..., _Z, _Z] = -gradient[..., _X, _X] - gradient[..., _Y, _Y]
-    return velocity, gradient, waves.pressure_head.T
+    return _due_to_waves(velocity), _due_to_waves(gradient), _due_to_waves(waves.pressure_head.T)
 
 
 def _submerged_terms(
-    members: DriftMembers, omega: NDArray, heading: float, motion: NDArray
+    members: DriftMembers, omega: NDArray, heading: float
 ) -> tuple[NDArray, NDArray]:
-    """Return the QTFs (frequencies, frequencies, 6) of force and fluid momentum below still water.
+    """Return the QTFs (causes, causes, 6) of force and fluid momentum below still water.
 
     An element of volume V and added mass m has the displacement x, the rotation θ, and the velocity
     w relative to the water. With the water's velocity v and its gradient G,
@@ -159,16 +203,14 @@ def _submerged_terms(
     The second-order load on the hull is force - d(momentum)/dt, which `member_drift` forms. Both
     are summed over the elements as forces and moments on the platform. Two pure moments are added
     to the force: that of the first-order force on its rotated lever, and the Munk moment m w × w.
-
-    `motion` (frequencies, 6) holds the RAOs of the platform.
     """
-    count = len(omega)
-    d_dt = 1j * omega[:, None, None]
+    motion = _unit_motions(omega)
+    count = len(motion)
     velocity, gradient, _ = _incident_flow(members, members.position, omega, heading)
-    # Indices: frequency n, element s, the axes a and b (x, y or z), and platform DOF d.
+    # Indices: cause n, element s, the axes a and b (x, y or z), and platform DOF d.
     per_dof = point_motion(members.position)
     displacement = np.einsum("sad,nd->nsa", per_dof, motion)
-    relative_velocity = d_dt * displacement - velocity
+    relative_velocity = _rate(displacement, omega) - velocity
     displaced_mass = (members.density * members.volume)[:, None]
     added_momentum = np.einsum("sab,nsb->nsa", members.added_mass, relative_velocity)
 
@@ -185,10 +227,10 @@ def _submerged_terms(
 
     impulse = displaced_mass * velocity - added_momentum  # ρ V v - m w; its rate is a force
     force = product(gradient, impulse)
-    force += product(d_dt[..., None] * gradient, displaced_mass * displacement)
+    force += product(_rate(gradient, omega), displaced_mass * displacement)
 
     # The rotation of the hull changes the lever of the first-order force.
-    first_order_force = d_dt * impulse
+    first_order_force = _rate(impulse, omega)
     lever_change = displacement - motion[:, None, :3]  # x less the platform's translation
     munk_moment = cross_moment(added_momentum, relative_velocity)
     force += cross_moment(lever_change, first_order_force) + munk_moment
@@ -203,9 +245,9 @@ def _submerged_terms(
 
 
 def _waterline_terms(
-    members: DriftMembers, omega: NDArray, heading: float, motion: NDArray
+    members: DriftMembers, omega: NDArray, heading: float
 ) -> tuple[NDArray, NDArray]:
-    """Return the QTFs (frequencies, frequencies, 6) of force and fluid momentum at the waterlines.
+    """Return the QTFs (causes, causes, 6) of force and fluid momentum at the waterlines.
 
     A member of waterplane area A and added mass m' per metre has the displacement x, and the
     velocity w relative to the water's velocity v. The elevation η immerses it by ζ = η - x_z:
@@ -213,29 +255,27 @@ def _waterline_terms(
         force = ρ A ζ ∂v/∂t,
         further upward force = ρ A (g x·∇η - η ∂v_z/∂t - v·v / 2) - w·m' w / 2,
         momentum = m' w ζ.
-
-    `motion` (frequencies, 6) holds the RAOs of the platform.
     """
-    d_dt = 1j * omega[:, None, None]
     velocity, _, elevation = _incident_flow(members, members.surface_position, omega, heading)
+    acceleration = _rate(velocity, omega)
     per_dof = point_motion(members.surface_position)
-    displacement = np.einsum("sad,nd->nsa", per_dof, motion)
-    relative_velocity = d_dt * displacement - velocity
+    displacement = np.einsum("sad,nd->nsa", per_dof, _unit_motions(omega))
+    relative_velocity = _rate(displacement, omega) - velocity
     immersion = elevation - displacement[..., _Z]
     added_momentum = np.einsum("sab,nsb->nsa", members.surface_added_mass, relative_velocity)
     rho_area = members.density * members.surface_area
 
     def times_immersion(vector: NDArray) -> NDArray:
-        """Return the platform's QTF of a vector (frequencies, waterlines, 3) times ζ."""
+        """Return the platform's QTF of a vector (causes, waterlines, 3) times ζ."""
         return _product_qtf(np.einsum("sad,nsa->nds", per_dof, vector, optimize=True), immersion)
 
     def upward(left: NDArray, right: NDArray) -> NDArray:
-        """Return the platform's QTF of upward forces left · right (frequencies, waterlines)."""
+        """Return the platform's QTF of upward forces left · right (causes, waterlines)."""
         return _product_qtf(np.einsum("sd,ns->nds", per_dof[:, _Z], left), right)
 
-    k = wavenumber(omega, members.depth, members.gravity)[:, None]
-    force = times_immersion(rho_area[:, None] * d_dt * velocity)
-    force -= upward(rho_area * d_dt[..., 0] * velocity[..., _Z], elevation)
+    k = _due_to_waves(wavenumber(omega, members.depth, members.gravity))[:, None]
+    force = times_immersion(rho_area[:, None] * acceleration)
+    force -= upward(rho_area * acceleration[..., _Z], elevation)
     # The three dot products of the upward force, axis by axis.
     for axis, cosine in enumerate((np.cos(heading), np.sin(heading), 0.0)):
         wave_slope = -1j * cosine * k * elevation
@@ -369,6 +409,22 @@ def scattered_drift(
     (frequencies, 2) array
         In surge and sway per amplitude squared [N/m²].
     """
+    kochin = _kochin_functions(members, tuple(omega), heading)
+    velocity = 1j * omega[:, None] * motion
+    water = {"depth": members.depth, "density": members.density, "gravity": members.gravity}
+    forces = [
+        far_field_drift(kochin[n], _AROUND, velocity[[n]], np.array([heading]), frequency, **water)
+        for n, frequency in enumerate(omega)
+    ]
+    return np.concatenate(forces)
+
+
+@lru_cache(maxsize=_KEPT_HEADINGS)
+def _kochin_functions(
+    members: DriftMembers, frequencies: tuple[float, ...], heading: float
+) -> NDArray:
+    """Return those (frequencies, directions, 7) of six unit velocities and of the incident wave."""
+    omega = np.array(frequencies)
     upright = members.radius > 0
     position = members.position[upright]
     radius = members.radius[upright]
@@ -383,29 +439,20 @@ def scattered_drift(
     profile_integral = group_speed / surface_speed
     share = (length[:, None] * water_speed / surface_speed / profile_integral).T
 
-    # The far field (frequencies, strips, directions) due to the incident wave and to the motion.
+    # The far fields (frequencies, strips, directions) interfere with the phases of the positions.
     outward = np.stack([np.cos(_AROUND), np.sin(_AROUND)])
+    weight = share[..., None] * np.exp(1j * k[:, None, None] * (position[:, :2] @ outward))
+    weight *= (4 * group_speed / k)[:, None, None]
     distance = position[:, :2] @ np.array([np.cos(heading), np.sin(heading)])
     incident = np.exp(-1j * k[:, None] * distance) * (water_speed / surface_speed).T
-    displacement = np.einsum("sad,nd->nsa", point_motion(position)[:, :2], motion)
-    velocity = 1j * omega[:, None, None] * displacement
     diffracted, radiated = _cylinder_far_field(k[:, None] * radius, _AROUND - heading)
-    waves = incident[..., None] * diffracted
-    waves -= (velocity / surface_speed[:, None, None]) @ outward * radiated[..., None]
+    of_wave = (weight * incident[..., None] * diffracted).sum(axis=1)
 
-    # The strips interfere with the phases of their positions.
-    waves *= share[..., None] * np.exp(1j * k[:, None, None] * (position[:, :2] @ outward))
-    kochin = 4 * group_speed[:, None] / k[:, None] * waves.sum(axis=1)
-
-    # This Kochin function includes the motion, so it is passed on as that of a fixed body.
-    with_zero_radiation = np.pad(kochin[..., None], [(0, 0), (0, 0), (6, 0)])
-    at_rest = np.zeros((1, 6))
-    water = {"depth": depth, "density": members.density, "gravity": members.gravity}
-    forces = [
-        far_field_drift(functions, _AROUND, at_rest, np.array([heading]), frequency, **water)[0]
-        for functions, frequency in zip(with_zero_radiation, omega, strict=True)
-    ]
-    return np.array(forces)
+    # Indices: frequency n, strip s, direction t, the axis a (x or y), and platform DOF d.
+    outward_motion = np.einsum("at,sad->std", outward, point_motion(position)[:, :2])
+    per_velocity = -weight * (radiated / surface_speed[:, None])[..., None]
+    of_motions = np.einsum("nst,std->ntd", per_velocity, outward_motion, optimize=True)
+    return read_only(np.concatenate([of_motions, of_wave[..., None]], axis=-1))
 
 
 def _cylinder_far_field(ka: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:

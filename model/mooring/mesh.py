@@ -40,6 +40,7 @@ _TOUCHDOWN_REACH = 0.1  # of the length; at this distance from a touchdown, elem
 _TOUCHDOWN_WIDTH = 0.005  # of the length; within this distance, they become no shorter
 _SEABED_DENSITY = 0.2  # of the elements on the seabed, which only stretch, over that of the others
 _SPARSE = 100  # coordinates above which sparse matrices are faster
+_BANDED = 0.1  # half-width of the band over the coordinates, below which its solver is faster
 _MAX_TURN = 0.3  # of an element in one Newton step [rad]
 _SHAPE_RTOL = 1e-6  # last step over the length of the cable
 _MAX_STEPS = 100
@@ -291,13 +292,23 @@ def solve_combined(factors: NDArray, matrices: NDArray, loads: NDArray) -> NDArr
     `factors` is (systems, terms), and `matrices` is (terms, coordinates, coordinates). The loads
     and the solutions have the shape (systems, coordinates, columns).
     """
-    if matrices.shape[-1] < _SPARSE:
+    # All systems share one sparsity pattern.
+    size = matrices.shape[-1]
+    columns, rows = np.nonzero(matrices.any(axis=0).T)
+    width = int(np.abs(rows - columns).max(initial=0))
+    if width >= _BANDED * size and size < _SPARSE:
         return np.linalg.solve(np.tensordot(factors, matrices, 1), loads)
 
-    # All systems share one sparsity pattern, in the compressed-column format.
-    columns, rows = np.nonzero(matrices.any(axis=0).T)
-    starts = np.searchsorted(columns, np.arange(matrices.shape[-1] + 1))
     nonzeros = factors @ matrices[:, rows, columns]  # (systems, entries)
+    if width < _BANDED * size:  # as in a leg without branches; the systems form one band matrix
+        diagonals = np.zeros((2 * width + 1, len(factors), size), dtype=nonzeros.dtype)
+        diagonals[width + rows - columns, :, columns] = nonzeros.T
+        band = diagonals.reshape(len(diagonals), -1)
+        stacked = loads.reshape(band.shape[1], -1)
+        solved = scipy.linalg.solve_banded((width, width), band, stacked, check_finite=False)
+        return solved.reshape(loads.shape)
+
+    starts = np.searchsorted(columns, np.arange(size + 1))  # of the compressed-column format
     systems = (scipy.sparse.csc_array((entries, rows, starts)) for entries in nonzeros)
     pairs = zip(systems, loads, strict=True)
     return np.stack([scipy.sparse.linalg.splu(matrix).solve(load) for matrix, load in pairs])

@@ -23,7 +23,7 @@ from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at, extrapolation_error
 from model.hydro.qtf import QTF
 from model.hydro.scales import largest_of_kind
-from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS, channel_response
 from model.loads.resultants import COMPONENTS, OFFSET
 
 _EXTEND = "Compute the coefficients for these frequencies too."
@@ -68,9 +68,10 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
     compared = compared_channels(outputs.names, outputs.units, known.std)
     wanted = set(design_channels(outputs.names)) - set(ROTOR_CHANNELS)
     channels = [k for k in compared if outputs.names[k] in wanted]
-    gain = np.abs(item.channels.to_wave[:, :, channels]) ** 2
+    design = outputs.select([outputs.names[k] for k in channels])
+    gain = np.abs(channel_response(design, item.response).to_wave) ** 2
     extrapolated = np.einsum("hn,hnc->cn", waves, gain)
-    total = moments(item.spectra[:, channels].T, omega, (0, 2))
+    total = known.moments[channels][:, [0, 2]] * [1, (2 * np.pi) ** 2]  # m₀ and m₂, in rad/s
 
     def change_without(spectra: np.ndarray) -> np.ndarray:
         left = np.clip(1 - moments(spectra, omega, (0, 2)) / total, 1e-12, 1.0)

@@ -46,11 +46,15 @@ _TABULATED = np.array([0, 1, 2, 3, 5, 8, 11])  # the other multiples are interpo
 _MIRRORED = 3  # up to this multiple, the line at the negative frequency contributes too
 _RATES = 18  # at which the coherence is tabulated
 _INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are independent
+_VANISHING = 25.0  # rate times distance; a still smaller coherence would slow down the products
 _RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
 _NEGLECTED = 2e-3  # of the spectrum of any load, after the last input
 _LAG_SHARE = 0.02  # of the spectrum of a load that one sum of `Lag` causes at most
 _DISTINCT = 2  # multiples of the blade passing; higher ones overlap, and need only the σ of speed
 _CELLS = np.sinh(np.linspace(-9, 9, 181))  # of the distance from a harmonic; 10 % wide far from it
+# The mirror images of a node about the hub, and their signs in each of the `_symmetric_parts`
+_REFLECTIONS = np.array([[1, 1], [-1, 1], [1, -1], [-1, -1]])
+_PARITIES = np.array([[1, 1, 1, 1], [1, -1, 1, -1], [1, 1, -1, -1], [1, -1, -1, 1]])
 
 
 class TurbulentLoads:
@@ -502,53 +506,74 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     table : (2, orders, components, rates, rank, rank) array
         The real and the imaginary part.
     """
-    loaded_nodes = np.flatnonzero(weights.any(axis=(0, 2, 3)))
     lowest = float(coherence_rate(wind, 0.0))
     rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
     # Without rotor averaging, the coherence is 1.
     decay_rates = rates if wind.averaging == "rotor" else np.zeros_like(rates)
-    half_coherence = _half_coherence(grid, loaded_nodes, decay_rates)
+    positions, symmetric_parts = _symmetric_parts(grid, weights)
+    coherence = _coherence_of_parts(positions, decay_rates)
 
     orders, _, rank, components = weights.shape
     table = np.zeros((2, orders, components, _RATES, rank, rank), dtype=np.float32)
-    # `harmonic` is W of one azimuthal order k, with the axes (wind components, rank, nodes).
-    for k, harmonic in enumerate(weights[:, loaded_nodes].transpose(0, 3, 2, 1)):
+    # `harmonic` is W of one azimuthal order k, with the axes (parts, wind components, rank, nodes).
+    for k, harmonic in enumerate(symmetric_parts.transpose(1, 0, 4, 3, 2)):
         # The loads of the tower come last, and vanish except at the order 0.
-        active = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1
-        forms = _hermitian_forms(harmonic[:, :active], half_coherence)
-        table[:, k, :, :, :active, :active] = forms.real, forms.imag
+        active = np.flatnonzero(harmonic.any(axis=(0, 1, 3))).max(initial=0) + 1
+        table[:, k, :, :, :active, :active] = _hermitian_forms(harmonic[:, :, :active], coherence)
     return rates, table
 
 
-def _half_coherence(grid: WindGrid, nodes: NDArray, rates: NDArray) -> NDArray:
-    """Return L (rates, nodes, nodes), whose upper triangle gives the coherence as L + Lᵀ.
+def _symmetric_parts(grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
+    """Split weights (orders, nodes, ...) into parts that are even or odd about the hub's two axes.
 
-    `nodes` are indices of the grid. The coherence is exp(-rate distance), in single precision.
+    The coherence has both symmetries, so the four parts are uncorrelated, and each needs only the
+    nodes of one quadrant. This saves three quarters of the products with the coherence.
+
+    Returns
+    -------
+    positions : (loaded nodes, 2) array
+        Lateral and vertical position of the nodes of one quadrant, from the hub [m].
+    parts : (4, orders, loaded nodes, ...) array
+        Their weights, in the order of `_PARITIES`.
     """
-    # Two nodes are as far apart as the first node and the one with the differences of the indices.
-    rows = grid.points + grid.below
-    lateral, vertical = (np.abs(index[:, None] - index) for index in np.divmod(nodes, rows))
-    decay = np.exp(-np.outer(rates, np.linalg.norm(grid.nodes - grid.nodes[0], axis=1)))
-    decay[:, 0] /= 2
-    return _single(decay).take(lateral * rows + vertical, axis=1)
+    # Nodes lie at whole multiples of half the spacing, on a grid with an even number of points too.
+    loaded = np.flatnonzero(weights.any(axis=(0, 2, 3)))
+    half_spacing = np.array(grid.spacing) / 2
+    steps = np.rint(grid.nodes[loaded] / half_spacing).astype(int)
+    quadrant, image = np.unique(np.abs(steps), axis=0, return_inverse=True)
+    reflection = (steps < 0) @ [1, 2]  # the row of `_REFLECTIONS` that gives each node
+
+    images = np.zeros((4, len(weights), len(quadrant), *weights.shape[2:]), dtype=weights.dtype)
+    images[reflection, :, image.ravel()] = weights[:, loaded].swapaxes(0, 1)
+    return quadrant * half_spacing, np.tensordot(_PARITIES / 2, images, 1)
 
 
-def _hermitian_forms(weights: NDArray, half_coherence: NDArray) -> NDArray:
-    """Return W C Wᴴ (components, rates, loads, loads) of weights (components, loads, nodes).
+def _coherence_of_parts(positions: NDArray, rates: NDArray) -> NDArray:
+    """Return the coherence (4, nodes, rates, nodes) of the `_symmetric_parts`, in single precision.
 
-    With C = L + Lᵀ and W = a + i b, the triangular L halves the work, and all products are real.
+    It is the sum of exp(-rate distance) over the mirror images of a node, with the part's signs.
     """
-    components, loads, nodes = weights.shape
-    parts = [weights.real, weights.imag] if weights.imag.any() else [weights.real]
-    stacked = np.concatenate([_single(part) for part in parts], axis=1)  # the rows of a, then of b
-    products = np.zeros((components, len(half_coherence), 2 * loads, 2 * loads), dtype=np.float32)
-    count = stacked.shape[1]
-    for k, half in enumerate(half_coherence):
-        # The transposes are in Fortran order, so BLAS needs no copy.
-        smoothed = scipy.linalg.blas.strmm(1.0, half.T, stacked.reshape(-1, nodes).T, lower=True)
-        products[:, k, :count, :count] = smoothed.T.reshape(stacked.shape) @ stacked.swapaxes(1, 2)
-    products = products + products.swapaxes(2, 3)
-    a, b = slice(loads), slice(loads, None)
-    return (
-        products[..., a, a] + products[..., b, b] + 1j * (products[..., b, a] - products[..., a, b])
-    )
+    mirrored = _REFLECTIONS[:, None, None] * positions
+    distances = np.linalg.norm(positions[:, None] - mirrored, axis=-1)  # (4, nodes, nodes)
+    exponent = distances.astype(np.float32)[:, :, None] * rates.astype(np.float32)[:, None]
+    decay = np.exp(-np.minimum(exponent, _VANISHING))
+    return np.tensordot(_PARITIES.astype(np.float32), decay, 1)
+
+
+def _hermitian_forms(weights: NDArray, coherence: NDArray) -> tuple[NDArray, NDArray]:
+    """Return the real and imaginary part (components, rates, loads, loads) of Σ W C Wᴴ.
+
+    The sum is over the `_symmetric_parts`, whose `weights` W are (4, components, loads, nodes).
+    With W = a + i b, the two parts add up to (a + b) C aᵀ + (b - a) C bᵀ. The real part is
+    symmetric and the imaginary part antisymmetric, so that sum gives both.
+    """
+    _, components, loads, nodes = weights.shape
+    a, b = _single(weights.real), _single(weights.imag)
+    both = np.zeros((components, loads * _RATES, loads), dtype=np.float32)
+    for left, right in [(a + b, a), (b - a, b)] if b.any() else [(a, a)]:
+        for part, matrices in enumerate(coherence):
+            smoothed = left[part].reshape(-1, nodes) @ matrices.reshape(nodes, -1)
+            both += smoothed.reshape(components, -1, nodes) @ right[part].swapaxes(1, 2)
+    both = both.reshape(components, loads, _RATES, loads).swapaxes(1, 2)
+    transposed = both.swapaxes(2, 3)
+    return (both + transposed) / 2, (both - transposed) / 2
