@@ -29,7 +29,6 @@ Theory: docs/theory/theory.md#waves
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import lru_cache
 
 import numpy as np
 import scipy
@@ -38,7 +37,7 @@ from numpy.typing import NDArray
 from model.conventions import point_motion, skew
 from model.environment.airy import depth_profiles, group_velocity, wave_kinematics, wavenumber
 from model.hydro.far_field import far_field_drift
-from model.reuse import read_only
+from model.reuse import shared_results
 
 _ORDERS = np.arange(12)  # of the waves around a column, enough up to k a = 5
 _AROUND = np.linspace(0, 2 * np.pi, 72, endpoint=False)  # rad
@@ -120,7 +119,7 @@ def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: 
     return force - d_dt * momentum + bound_waves
 
 
-@lru_cache(maxsize=_KEPT_HEADINGS)
+@shared_results(_KEPT_HEADINGS)
 def _summed_terms(
     members: DriftMembers, frequencies: tuple[float, ...], heading: float
 ) -> tuple[NDArray, NDArray, NDArray]:
@@ -129,7 +128,7 @@ def _summed_terms(
     force, momentum = _submerged_terms(members, omega, heading)
     waterline_force, waterline_momentum = _waterline_terms(members, omega, heading)
     bound_waves = _bound_wave_qtf(members, omega, heading)
-    return read_only((force + waterline_force, momentum + waterline_momentum, bound_waves))
+    return force + waterline_force, momentum + waterline_momentum, bound_waves
 
 
 def _unit_motions(omega: NDArray) -> NDArray:
@@ -419,7 +418,7 @@ def scattered_drift(
     return np.concatenate(forces)
 
 
-@lru_cache(maxsize=_KEPT_HEADINGS)
+@shared_results(_KEPT_HEADINGS)
 def _kochin_functions(
     members: DriftMembers, frequencies: tuple[float, ...], heading: float
 ) -> NDArray:
@@ -452,7 +451,7 @@ def _kochin_functions(
     outward_motion = np.einsum("at,sad->std", outward, point_motion(position)[:, :2])
     per_velocity = -weight * (radiated / surface_speed[:, None])[..., None]
     of_motions = np.einsum("nst,std->ntd", per_velocity, outward_motion, optimize=True)
-    return read_only(np.concatenate([of_motions, of_wave[..., None]], axis=-1))
+    return np.concatenate([of_motions, of_wave[..., None]], axis=-1)
 
 
 def _cylinder_far_field(ka: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
