@@ -34,12 +34,12 @@ from speed_page import printed_block
 
 import fowtio
 from fowtio.analysis.model import Model
-from fowtio.lifetime.fatigue.study import FatigueStudy, with_design_channels
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.hindcast import results as hindcast
 from fowtio.lifetime.hindcast.record import Hindcast, read_hindcast
 from fowtio.lifetime.interpolation import results as interpolation
 from fowtio.lifetime.streaming import Work, solve_rows
+from fowtio.lifetime.verdict.study import FatigueStudy, with_design_channels
 from fowtio.parallel import workers
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_case_table import Conditions

@@ -12,6 +12,7 @@ from fowtio.cli.options import (
     IMAGES,
     examples,
     folder_option,
+    in_groups,
     number_list,
     option,
     presented,
@@ -112,11 +113,17 @@ def optimise_command(
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Search": "search margin overspeed wind_speeds case cut_out",
+            "Given gains": "omega zeta zeta_cut_out feedback corner",
+        }
+    ),
     epilog=examples(
         "tune my_study/oc4_operating.fowt",
         "tune my_study/oc4_operating.fowt --no-search --wind-speeds 13:25:2",
         "tune main.fst --omega 0.2 --zeta 1.0",
-    )
+    ),
 )
 @presented
 def tune(

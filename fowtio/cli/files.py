@@ -8,10 +8,13 @@ from typing import Annotated, Any
 import typer
 
 from fowtio.alerts import Alert
-from fowtio.cli.options import examples, option, presented, refuse_options
+from fowtio.cli.options import examples, in_groups, option, presented, refuse_options
 from fowtio.report.document import Bullets, Document, Verbatim
 
 app = typer.Typer()
+_OF_COEFFICIENTS = (
+    "body point points length density gravity depth frequency volume mass centre repair"
+)
 Point = tuple[float, float, float]
 Body = Annotated[str | None, option("number or name of the body; all, or 1,2: joined rigidly")]
 Reference = Annotated[Point | None, option("reference point of the coefficients, x y z [m]")]
@@ -59,6 +62,12 @@ def _reader_options(arguments: dict[str, Any]) -> dict[str, Any]:
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Source of the study": "study deck files generic_controller",
+            "Designed hull": "hull example_hulls turbine depth site coefficients current tune jobs",
+        }
+    ),
     epilog=examples(
         "init my_study --deck main.fst",
         "init my_study --files my_files",
@@ -67,7 +76,7 @@ def _reader_options(arguments: dict[str, Any]) -> dict[str, Any]:
         "init spar --hull hulls/spar.toml --depth 320",
         "init semi --hull hulls/semi_pontoons.toml --turbine iea15mw --site sardinia",
         "init own --hull hulls/members.toml --turbine main.fst",
-    )
+    ),
 )
 @presented
 def init(
@@ -179,7 +188,8 @@ def init(
 
 
 @app.command(
-    epilog=examples("check my_study/oc4.fowt", "check main.fst --inputs", "check main.outb")
+    cls=in_groups({"Decks": "inputs", "Hydrodynamic coefficients": _OF_COEFFICIENTS}),
+    epilog=examples("check my_study/oc4.fowt", "check main.fst --inputs", "check main.outb"),
 )
 @presented
 def check(
@@ -226,11 +236,17 @@ def check(
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Written file": "to target_length",
+            "Hydrodynamic coefficients that are read": _OF_COEFFICIENTS,
+        }
+    ),
     epilog=examples(
         "convert hull.AH1 hull.1",
         "convert main.outb main.csv",
         "convert MAP.dat MoorDyn.dat --depth 200",
-    )
+    ),
 )
 @presented
 def convert(

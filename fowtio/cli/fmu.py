@@ -12,6 +12,7 @@ from fowtio.cli.options import (
     DECK_LIBRARIES,
     examples,
     folder_option,
+    in_groups,
     option,
     presented,
     refuse_options,
@@ -23,10 +24,17 @@ app = typer.Typer()
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Model": "case wind_speed controller moorings order",
+            "Inputs": "inputs point heading lead_time",
+            "Binary": "fmi interface platform check",
+        }
+    ),
     epilog=examples(
         "fmu my_study/oc4.fowt --check",
         "fmu my_study/oc4_operating.fowt --controller none -o turbine.fmu",
-    )
+    ),
 )
 @presented
 def fmu(
@@ -96,13 +104,20 @@ def fmu(
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Conditions": "case seed elevation wind duration step",
+            "Events": "release gust wind_step shutdown",
+            "FMU and controller": "inputs start discard controller library allow_deck_libraries",
+        }
+    ),
     epilog=examples(
         "simulate my_study/oc4.fowt --case storm",
         "simulate my_study/oc4.fowt --release heave=3",
         "simulate main.fst --elevation main.outb --wind wind.bts",
         "simulate oc4.fmu --start Sea.Hs=3",
         "simulate oc4.fmu --elevation main.outb",
-    )
+    ),
 )
 @presented
 def simulate(

@@ -14,6 +14,7 @@ from fowtio.cli.options import (
     WIND_SPEEDS,
     examples,
     folder_option,
+    in_groups,
     number_list,
     option,
     presented,
@@ -24,11 +25,18 @@ app = typer.Typer()
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Operating points": "wind_speeds rotor_speeds blade_pitches azimuths",
+            "Linearised model": "system fixed_speed settings",
+            "OpenFAST": "program jobs",
+        }
+    ),
     epilog=examples(
         "linearise main.fst --wind-speeds 0,4:24:2 -o lin --jobs 4",
         "linearise main.fst --wind-speeds 0,8,12,18 --system turbine --fixed-speed",
         "linearise main.fst --wind-speeds 12 --set UA_Mod=4 --set LinInputs=2",
-    )
+    ),
 )
 @presented
 def linearise(

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from math import radians
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
 
@@ -16,20 +16,31 @@ from fowtio.cli.options import (
     PDF,
     examples,
     folder_option,
+    in_groups,
     option,
     presented,
 )
 from fowtio.report.document import Document
 
 app = typer.Typer()
+# The help leaves these options out; docs/reference/design_criteria.md describes them.
+_NUMBER = Annotated[float | None, typer.Option(hidden=True)]
+_PAIR = Annotated[tuple[float, float] | None, typer.Option(hidden=True)]
+_TEXT = Annotated[str | None, typer.Option(hidden=True)]
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Contours": "return_period speed study channel",
+            "Fit to a record": "hub_height depth wind_height shear weibull wind method",
+        }
+    ),
     epilog=examples(
         "contour tuscany --return-period 50",
         "contour record.csv --hub-height 150 --depth 200 -o results/site",
         "contour waves.csv --weibull 10.5 2.2 --hub-height 150 --depth 200 -o results/site",
-    )
+    ),
 )
 @presented
 def contour(
@@ -91,14 +102,21 @@ def contour(
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Load cases of a site": "site dlc bins return_period plan",
+            "Load cases of a table or a record": "cases weibull turbulence",
+            "Analysis": "broken_lines simulate as_is jobs",
+        }
+    ),
     epilog=examples(
         "loads my_study/oc4.fowt --site fino1",
         "loads my_study/oc4.fowt --site fino1 --dlc 1.2,1.6,6.1 --bins 4 2 4 --plan",
-        "loads my_study/oc4.fowt --cases cases.csv --life 30 --heel-limit 10 --pdf",
+        "loads my_study/oc4.fowt --cases cases.csv --pdf",
         "loads main.fst --cases scatter.csv --weibull 10.5 2.2 --turbulence B --cases storms.csv",
         "loads my_study/oc4.fowt --cases hindcast.csv --turbulence C --jobs 8",
-        "loads my_study/oc4.fowt --site fino1 --strength lines.csv --broken-lines governing",
-    )
+        "loads my_study/oc4.fowt --site fino1 --broken-lines governing",
+    ),
 )
 @presented
 def loads(
@@ -123,7 +141,6 @@ def loads(
             "repeatable, with one record at most; default: the load cases of the study"
         ),
     ] = None,
-    wind_speed: Annotated[float | None, option("hub wind speed of rows without one [m/s]")] = None,
     weibull: Annotated[
         tuple[float, float] | None,
         option("scale [m/s] and shape of the hub wind, for a matrix or record without wind"),
@@ -131,79 +148,6 @@ def loads(
     turbulence: Annotated[
         str | None,
         option("IEC class or intensity [%] of rows without one; default for a hindcast: B"),
-    ] = None,
-    cut_in: Annotated[float | None, option("the turbine idles below it [m/s]; default: 4")] = None,
-    cut_out: Annotated[
-        float | None, option("the turbine idles above it [m/s]; default: 25")
-    ] = None,
-    wind_height: Annotated[
-        float | None, option("height of a record's wind [m]; default: as in its heading")
-    ] = None,
-    shear: Annotated[
-        float | None, option("exponent from that height to the hub; default: 0.14")
-    ] = None,
-    x_bearing: Annotated[
-        float | None, option("compass bearing of +x for a record's directions [deg]; default: 90")
-    ] = None,
-    tolerance: Annotated[
-        float, option("error of interpolated lifetime DELs [%]; 0 solves every row")
-    ] = 1.0,
-    offset_limit: Annotated[float | None, option("largest allowed offset [m]")] = None,
-    heel_limit: Annotated[float | None, option("largest allowed heel [deg]")] = None,
-    acceleration_limit: Annotated[
-        float | None, option("largest allowed horizontal nacelle acceleration [m/s2]")
-    ] = None,
-    air_gap_limit: Annotated[
-        float | None, option("smallest air gap below AirGapPoints, or the tower base [m]")
-    ] = None,
-    broken_offset_limit: Annotated[
-        float | None, option("largest allowed offset with a broken line [m]")
-    ] = None,
-    frequency_margin: Annotated[
-        float, option("required margin of the tower modes to 1P and 3P [%]; 0: no limit")
-    ] = 5.0,
-    curve: Annotated[str, option("S-N curve of DNV-RP-C203: B1 to W3")] = "D",
-    environment: Annotated[
-        str, option("air, seawater (cathodic protection) or free_corrosion")
-    ] = "air",
-    life: Annotated[float | None, option("design life [years]; default: 25")] = None,
-    design_factor: Annotated[float, option("design fatigue factor (DFF) of the tower")] = 3.0,
-    mooring_factor: Annotated[float, option("design fatigue factor (DFF) of chain and wire")] = 5.0,
-    rope_factor: Annotated[float, option("design fatigue factor (DFF) of fibre ropes")] = 60.0,
-    diameter: Annotated[
-        float | None, option("diameter of the tower base [m]; default: of the deck")
-    ] = None,
-    wall: Annotated[
-        float | None, option("wall thickness of the tower base [m]; default: of the deck")
-    ] = None,
-    concentration: Annotated[
-        float | None, option("stress concentration factor of the tower; default: of a girth weld")
-    ] = None,
-    tower_strength: Annotated[
-        float | None, option("design strength of the tower [MPa]; default: yield of S355 / 1.1")
-    ] = None,
-    member_concentration: Annotated[
-        float | None, option("stress concentration factor at the ends of the hull's members")
-    ] = None,
-    member_strength: Annotated[
-        float | None, option("design strength of these members [MPa]; default: 355 / 1.15")
-    ] = None,
-    method: Annotated[
-        str,
-        option("cycle distribution: rainflow, dirlik, tovo_benasciutti, zhao_baker, narrow_band"),
-    ] = "rainflow",
-    mooring: Annotated[
-        str | None,
-        option(
-            "all lines: studless_chain, studlink_chain, six_strand_wire, spiral_strand_wire, "
-            "polyester, nylon or hmpe; default: assumed from the mooring file"
-        ),
-    ] = None,
-    mooring_diameter: Annotated[
-        float | None, option("nominal diameter of the lines [m]; default: from the mass per length")
-    ] = None,
-    strength: Annotated[
-        Path | None, option("table (.csv, .xlsx) with the MBL and fatigue curve of the lines")
     ] = None,
     broken_lines: Annotated[
         str, option("load cases to repeat without each line: none, governing or all")
@@ -217,29 +161,60 @@ def loads(
             "--as-is", help="do not add line dynamics, wave drift and other omitted physics"
         ),
     ] = False,
-    uls_factors: Annotated[
-        tuple[float, float], option("factors on mean and dynamic tension, intact")
-    ] = (1.3, 1.75),
-    als_factors: Annotated[
-        tuple[float, float], option("factors on mean and dynamic tension, with a broken line")
-    ] = (1.0, 1.1),
-    capacity_factor: Annotated[float, option("characteristic strength over the MBL")] = 0.95,
     return_period: Annotated[
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
     jobs: Annotated[
         int | None, typer.Option(min=1, help="processes; default: 1, with --simulate all cores")
     ] = None,
-    dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
     pdf: PDF = False,
     out: Annotated[Path | None, folder_option("results/NAME_loads")] = None,
+    # Further options of tables and records
+    wind_speed: _NUMBER = None,
+    cut_in: _NUMBER = None,
+    cut_out: _NUMBER = None,
+    wind_height: _NUMBER = None,
+    shear: _NUMBER = None,
+    x_bearing: _NUMBER = None,
+    tolerance: _NUMBER = None,
+    method: _TEXT = None,
+    dask: _TEXT = None,
+    # Replacements for the study's design basis
+    offset_limit: _NUMBER = None,
+    heel_limit: _NUMBER = None,
+    acceleration_limit: _NUMBER = None,
+    air_gap_limit: _NUMBER = None,
+    broken_offset_limit: _NUMBER = None,
+    life: _NUMBER = None,
+    frequency_margin: _NUMBER = None,
+    curve: _TEXT = None,
+    environment: _TEXT = None,
+    design_factor: _NUMBER = None,
+    concentration: _NUMBER = None,
+    tower_strength: _NUMBER = None,
+    diameter: _NUMBER = None,
+    wall: _NUMBER = None,
+    member_concentration: _NUMBER = None,
+    member_strength: _NUMBER = None,
+    mooring_factor: _NUMBER = None,
+    rope_factor: _NUMBER = None,
+    capacity_factor: _NUMBER = None,
+    uls_factors: _PAIR = None,
+    als_factors: _PAIR = None,
+    mooring: _TEXT = None,
+    mooring_diameter: _NUMBER = None,
+    strength: Annotated[Path | None, typer.Option(hidden=True)] = None,
 ) -> Document:
     """Design verdict, fatigue and extremes of many load cases.
 
     The load cases are those of IEC 61400-3-2 for a site, or those of a table or a hindcast. An
-    interrupted run continues when the command is repeated. Limits may also stand in the study.
+    interrupted run continues when the command is repeated.
+
+    The design basis belongs in the study: limits such as OffsetLimit, the Life, S-N curves, safety
+    factors and strengths. The manual's page "Design criteria and load cases" lists them, with the
+    options that replace them for one run, and further options for records and clusters.
 
     The exit status is 3 if a load case has an error, or if you state a design life or a limit and
     the design fails.
@@ -249,14 +224,14 @@ def loads(
     from fowtio.alerts import FAILED
     from fowtio.formats.recording import recording
     from fowtio.lifetime.design_cases import BinWidths
-    from fowtio.lifetime.fatigue.plan import write_plan
-    from fowtio.lifetime.fatigue.report import fatigue_document
     from fowtio.lifetime.fatigue.settings import FatigueSettings
-    from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
     from fowtio.lifetime.handover import hand_over, with_handover
     from fowtio.lifetime.moorings.settings import read_line_strength
     from fowtio.lifetime.sources import chosen_cases, read_cases
     from fowtio.lifetime.streaming import Work
+    from fowtio.lifetime.verdict.plan import write_plan
+    from fowtio.lifetime.verdict.report import fatigue_document
+    from fowtio.lifetime.verdict.study import fatigue_study, tower_section
     from fowtio.parallel import workers
     from fowtio.report.folder import write_document
     from fowtio.study.building.model import build
@@ -268,41 +243,43 @@ def loads(
     jobs = jobs or (cpu_count() if simulate else 1)
     if (plan or bins) and (site is None or cases):
         raise typer.BadParameter("--plan and --bins need --site, without --cases")
+    options: dict[str, Any] = {
+        "offset_limit": offset_limit,
+        "heel_limit": heel_limit and radians(heel_limit),
+        "acceleration_limit": acceleration_limit,
+        "air_gap_limit": air_gap_limit,
+        "broken_offset_limit": broken_offset_limit,
+        "years": life,
+        "frequency_margin": frequency_margin and frequency_margin / 100,
+        "detail": curve,
+        "environment": environment,
+        "design_factor": design_factor,
+        "concentration": concentration,
+        "tower_strength": tower_strength and 1e6 * tower_strength,
+        "section": tower_section(diameter, wall),
+        "member_concentration": member_concentration,
+        "member_strength": member_strength and 1e6 * member_strength,
+        "mooring_factor": mooring_factor,
+        "rope_factor": rope_factor,
+        "capacity_factor": capacity_factor,
+        "uls_factors": uls_factors,
+        "als_factors": als_factors,
+        "mooring": mooring,
+        "mooring_diameter": mooring_diameter,
+        "line_strength": strength and read_line_strength(strength),
+        "method": method,
+        "tolerance": tolerance and tolerance / 100,
+    }
+    given = {name: value for name, value in options.items() if value is not None}
     settings = FatigueSettings(
-        frequency_margin=frequency_margin / 100,
-        detail=curve,
-        environment=environment,
-        years=FatigueSettings.years if life is None else life,
-        offset_limit=offset_limit,
-        heel_limit=heel_limit and radians(heel_limit),
-        acceleration_limit=acceleration_limit,
-        air_gap_limit=air_gap_limit,
-        broken_offset_limit=broken_offset_limit,
-        design_factor=design_factor,
-        mooring_factor=mooring_factor,
-        section=tower_section(diameter, wall),
-        concentration=concentration,
-        tower_strength=tower_strength and 1e6 * tower_strength,
-        member_concentration=member_concentration,
-        member_strength=FatigueSettings.member_strength
-        if member_strength is None
-        else 1e6 * member_strength,
-        method=method,
-        tolerance=tolerance / 100,
-        mooring=mooring,
-        mooring_diameter=mooring_diameter,
-        line_strength=() if strength is None else read_line_strength(strength),
-        uls_factors=uls_factors,
-        als_factors=als_factors,
-        capacity_factor=capacity_factor,
-        rope_factor=rope_factor,
-        broken_lines=broken_lines,
-        simulations=simulate,
-        as_is=as_is,
+        **given, broken_lines=broken_lines, simulations=simulate, as_is=as_is
     )
 
     with recording() as record:  # the study and the tables can name further files
-        model = build(load(case))
+        study = load(case)
+        # An option prevails over the study even if it has the default value.
+        basis = {name: given.get(name, value) for name, value in study.design_basis.items()}
+        model = build(replace(study, design_basis=basis))
         site_data = None if site is None else load_site(site)
         table_cases = read_cases(
             cases or [],
@@ -352,7 +329,8 @@ def loads(
         document = with_handover(document, hand_over(lifetime, work), folder)
 
     # Without any requirement of the user, the command only computes loads and checks nothing.
-    if lifetime.verdict.result == FAILED and (life or lifetime.settings.given_limits):
+    has_requirement = life or "years" in basis or lifetime.settings.given_limits
+    if lifetime.verdict.result == FAILED and has_requirement:
         document = replace(document, passed=False)
     document = write_document(document, folder, figures=figures, images=images, pdf=pdf)
     remove_files(unfinished, "?" * 32 + ".npz")  # partial results, named by their input keys

@@ -1,13 +1,14 @@
 """Arguments and presentation that the commands share."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import nullcontext
 from inspect import Signature, signature
 from math import floor
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
+from typer.core import TyperCommand
 
 from fowtio.progress import traced
 from fowtio.report.document import Document
@@ -20,6 +21,28 @@ EXIT_INPUT, EXIT_CHECK, EXIT_INTERRUPTED, EXIT_TERMINATED = 1, 3, 130, 143
 def examples(*lines: str) -> str:
     """Return examples for the help of a command, which are not wrapped."""
     return "\b\nExamples:\n" + "\n".join(f"  fowtio {line}" for line in lines)
+
+
+def in_groups(groups: Mapping[str, str]) -> type[TyperCommand]:
+    """Return the class of a command whose help lists its options in groups.
+
+    `groups` has the parameter names below each title, separated by spaces. The remaining options
+    follow under "Output".
+    """
+
+    class GroupedCommand(TyperCommand):
+        def format_options(self, ctx: Any, formatter: Any) -> None:
+            shown = [p for p in self.get_params(ctx) if p.get_help_record(ctx)]
+            options = {p.name: p for p in shown if p.param_type_name == "option"}
+            sections = {"Arguments": [p for p in shown if p.name not in options]}
+            for title, names in groups.items():
+                sections[title] = [options.pop(name) for name in names.split()]
+            sections["Output"] = list(options.values())
+            for title, parameters in sections.items():
+                with formatter.section(title):
+                    formatter.write_dl([p.get_help_record(ctx) for p in parameters])
+
+    return GroupedCommand
 
 
 def folder_option(default: str) -> typer.models.OptionInfo:

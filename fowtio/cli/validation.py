@@ -17,6 +17,7 @@ from fowtio.cli.options import (
     PDF,
     examples,
     folder_option,
+    in_groups,
     option,
     presented,
     refuse_options,
@@ -84,11 +85,12 @@ def compare(
 
 
 @app.command(
+    cls=in_groups({"Comparison": "discard tolerance quadratic_drag causes strict jobs"}),
     epilog=examples(
         "validate main.fst runs --jobs 4 --pdf",
         "validate my_study/input/oc4.fst my_study/reference/decay_heave.outb",
         "validate my_study/oc4.fowt",
-    )
+    ),
 )
 @presented
 def validate(
@@ -216,11 +218,18 @@ def calibrate(
 
 
 @app.command(
+    cls=in_groups(
+        {
+            "Runs": "case seeds duration transient clearance as_is input_only",
+            "Events": "release gust wind_step shutdown wind",
+            "Programs": "program library allow_deck_libraries jobs",
+        }
+    ),
     epilog=examples(
         "openfast my_study/oc4.fowt",
         "openfast my_study/oc4.fowt --case storm --seeds 3 --jobs 3",
         "openfast main.fst --duration 10",
-    )
+    ),
 )
 @presented
 def openfast(

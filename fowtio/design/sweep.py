@@ -32,9 +32,9 @@ from fowtio.design.floater.variants import HullVariants
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
 from fowtio.lifetime.fatigue.basis import basis_alerts
-from fowtio.lifetime.fatigue.bounds import TOWER_STRESS
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.study import fatigue_study
+from fowtio.lifetime.verdict.bounds import TOWER_STRESS
+from fowtio.lifetime.verdict.study import fatigue_study
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point, log, silenced
 from fowtio.report.quantities import compared_channels

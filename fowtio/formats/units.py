@@ -1,14 +1,15 @@
-"""Units of output channels as OpenFAST and other programs write them."""
+"""The units of files, reports and FMUs, with their dimensions and their sizes in SI units."""
 
 from __future__ import annotations
 
 import re
-from math import degrees, radians, tau
+from collections.abc import Mapping
+from math import radians, tau
 
 from model.catalogue import Location, definition
 
 _HEADING = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
-_UNITS = {
+_UNITS = {  # in lower case and without separators
     "": ("", 1.0),
     **dict.fromkeys(("s", "sec", "secs", "second", "seconds"), ("time", 1.0)),
     "ms": ("time", 1e-3),
@@ -44,9 +45,13 @@ _UNITS = {
     "w": ("power", 1.0),
     "kw": ("power", 1e3),
     "mw": ("power", 1e6),
+    "deg/s2": ("angular acceleration", radians(1.0)),
+    "deg/m/s": ("angle per speed", radians(1.0)),
+    "mpa": ("stress", 1e6),
+    "%": ("fraction", 0.01),
 }
 _FREQUENCIES = {"hz": tau, "1/s": tau, "rad/s": 1.0}
-_FROUDE = {  # exponents of the length scale and of the density ratio
+_FROUDE = {  # for the dimensions of records: exponents of the length scale and the density ratio
     "": (0, 0),
     "time": (0.5, 0),
     "length": (1, 0),
@@ -59,13 +64,7 @@ _FROUDE = {  # exponents of the length scale and of the density ratio
     "power": (3.5, 1),
 }
 
-_WRITTEN = {  # SI unit: unit in OpenFAST's files and factor
-    "rad": ("deg", degrees(1.0)),
-    "rad/s": ("rpm", degrees(1.0) / 6),
-    "N": ("kN", 1e-3),
-    "N m": ("kN-m", 1e-3),
-    "W": ("kW", 1e-3),
-}
+_OF_OPENFAST = {"rad": "deg", "rad/s": "rpm", "N": "kN", "N m": "kN-m", "W": "kW"}
 _IN_NEWTONS = (Location.FAIRLEAD, Location.ANCHOR, Location.ROTOR, Location.MEMBER)
 
 
@@ -87,7 +86,20 @@ def openfast_unit(channel: str, unit: str) -> tuple[str, float]:
     # MAP++, AeroDyn and SubDyn write loads in N, but ElastoDyn in kN.
     if unit.startswith("N") and definition(channel).location in _IN_NEWTONS:
         return unit.replace(" ", "-"), 1.0
-    return _WRITTEN.get(unit, (unit, 1.0))
+    return converted_unit(unit, _OF_OPENFAST)
+
+
+def from_si(unit: str) -> float:
+    """Return the factor from SI to a unit such as "deg" or "MN m"; raise KeyError if unknown."""
+    _, size = _UNITS[_plain(unit).lower()]
+    return 1 / size
+
+
+def converted_unit(unit: str, preferred: Mapping[str, str]) -> tuple[str, float]:
+    """Return the unit that is `preferred` to an SI unit, or else that one, and its factor."""
+    if unit in preferred:
+        return preferred[unit], from_si(preferred[unit])
+    return unit, 1.0
 
 
 def channel_unit(unit: str) -> tuple[str, float] | None:
@@ -105,7 +117,9 @@ def channel_unit(unit: str) -> tuple[str, float] | None:
     """
     plain = _plain(unit)
     conversion = _UNITS.get(plain.lower())
-    if conversion and plain.startswith(("mN", "mW")):
+    if conversion is None or conversion[0] not in _FROUDE:
+        return None
+    if plain.startswith(("mN", "mW")):
         # The table ignores case and takes these prefixes for mega instead of milli.
         dimension, _ = conversion
         return dimension, 1e-3

@@ -17,7 +17,7 @@ from model.hydro.coefficients import headings_cover
 from model.hydro.strip.shape import MemberShape
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
-from model.sizing.damage import power_cables
+from model.sizing.broken_line import power_cables
 
 _SAME_BUNDLE = np.radians(15.0)  # lines that are closer together act as one
 _SAME_PLACE = 0.01  # of the distance from the centre, or of a size

@@ -12,10 +12,10 @@ from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.load_table import Failure, LoadTable, load_table
 from fowtio.lifetime.streaming import Work
+from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.progress import prefixed
 from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS

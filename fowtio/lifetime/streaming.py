@@ -25,7 +25,6 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import path_inside
 from fowtio.cache import input_key
 from fowtio.errors import FowtioError
-from fowtio.lifetime.gains import Gains, gains
 from fowtio.lifetime.load_cases import is_extrapolated, within_turbine_data
 from fowtio.lifetime.moorings.line_loads import (
     MooringExtremes,
@@ -33,6 +32,7 @@ from fowtio.lifetime.moorings.line_loads import (
     TensionCycles,
     mooring_loads,
 )
+from fowtio.lifetime.response_to_seas import Gains, gains
 from fowtio.lifetime.sections import contemporaneous_loads, of_any_blade
 from fowtio.parallel import run_tasks
 from fowtio.results.checks import loads_alerts, point_alerts

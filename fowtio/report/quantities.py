@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import ArrayLike
 
+from fowtio.formats.units import converted_unit
 from model.catalogue import BLADE_EXPONENT, STEEL_EXPONENT, Location, definition, located_at
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
@@ -19,14 +20,14 @@ MOTIONS = tuple(CHANNEL_DOFS)
 TOWER_BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt")
 ROTOR_LOADS = ("TwrBsMzt", "YawBrMyp", "RootMyb1", "RootMxb1")
 """The loads that the rotor governs, for figures."""
-_UNITS = {
-    "rad": ("deg", 180 / np.pi),
-    "N": ("kN", 1e-3),
-    "N m": ("MN m", 1e-6),
-    "m/s^2": ("m/s²", 1.0),
-    "rad/s": ("rpm", 30 / np.pi),
-    "W": ("MW", 1e-6),
-    "Pa": ("MPa", 1e-6),
+_ENGINEERING_UNITS = {
+    "rad": "deg",
+    "N": "kN",
+    "N m": "MN m",
+    "m/s^2": "m/s²",
+    "rad/s": "rpm",
+    "W": "MW",
+    "Pa": "MPa",
 }
 LOAD_UNITS = ("N", "N m")
 DEL_NOTE = (
@@ -54,7 +55,7 @@ _BLADE_DOF = re.compile(r"^(flap|edge)(\d)_.+")
 
 def display_unit(unit: str) -> tuple[str, float]:
     """Return the engineering unit of an SI unit, and the factor that converts to it."""
-    return _UNITS.get(unit, (unit, 1.0))
+    return converted_unit(unit, _ENGINEERING_UNITS)
 
 
 def del_note(settings: Settings) -> str:

@@ -13,6 +13,7 @@ from fowtio.report.chart import (
     Axis,
     Chart,
     Curve,
+    LineStyle,
     Panel,
     Plot,
     line_style,
@@ -54,6 +55,8 @@ class Curves:
         Complex transfer functions, or spectra per rad/s; not-a-number where unknown.
     natural : mapping of str to float
         Natural frequencies [rad/s] by degree of freedom.
+    style : int, optional
+        Number of its `line_style`; by default its place in a chart.
     """
 
     label: str
@@ -62,6 +65,7 @@ class Curves:
     units: tuple[str, ...]
     values: np.ndarray
     natural: Mapping[str, float] = field(default_factory=dict)
+    style: int | None = None
 
     __repr__ = brief_repr
 
@@ -246,9 +250,14 @@ def _lines(
     curves: Sequence[Curves], values: Sequence[np.ndarray], over: str, width: float = 1.5
 ) -> list[Curve]:
     return [
-        Curve(x=_converted(c.omega, over), y=y, label=c.label, width=width, **line_style(n))
-        for n, (c, y) in enumerate(zip(curves, values, strict=True))
+        Curve(x=_converted(c.omega, over), y=y, label=c.label, width=width, **style)
+        for c, y, style in zip(curves, values, line_styles(curves), strict=True)
     ]
+
+
+def line_styles(curves: Sequence[Curves]) -> list[LineStyle]:
+    """Return colour and dash of each result in a chart."""
+    return [line_style(n if c.style is None else c.style) for n, c in enumerate(curves)]
 
 
 def _plot(lines: Sequence[Curve], x: Axis, decades: float) -> Plot:
@@ -261,5 +270,6 @@ def _marks(curves: Sequence[Curves], channel: str, over: str) -> list[tuple[floa
     """Return all natural frequencies of the first result, and the channel's own of each result."""
     dof = CHANNEL_DOFS.get(channel, "")
     marks = [(omega, PALE) for omega in curves[0].natural.values()]
-    marks += [(c.natural.get(dof, 0.0), line_style(n)["colour"]) for n, c in enumerate(curves)]
+    for result, style in zip(curves, line_styles(curves), strict=True):
+        marks.append((result.natural.get(dof, 0.0), style["colour"]))
     return [(float(_converted(np.array(w), over)), colour) for w, colour in marks if w > 1e-6]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from html import escape
@@ -13,7 +14,7 @@ import xarray as xr
 
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.chart import Chart
+from fowtio.report.chart import COLOURS, Chart
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.tables import has_wind, main_headings
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
@@ -183,28 +184,32 @@ def statistics_frame(statistics: Statistics) -> pd.DataFrame:
     return pd.DataFrame({"unit": statistics.units, **statistics.columns()}, channels)
 
 
-def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
+def wave_transfers(
+    loads: Sequence[LoadCaseResult], among: Sequence[LoadCaseResult] = ()
+) -> list[Curves]:
     """Return the RAOs of load cases as curves for a chart, one set per main wave heading.
 
     The main headings of a load case are those with the most wave energy. The labels name the
-    heading only if the headings differ.
+    heading only if the headings differ. A load case has the colour of its place `among` all of a
+    report, which by default are the `loads`. Its further headings have other dashes.
     """
-
-    headings = {
-        (case_index, heading_index): float(
-            np.degrees(item.response.excitation.heading[heading_index])
-        )
-        for case_index, item in enumerate(loads)
-        for heading_index in main_headings(item)
-    }
-    headings_differ = len({round(value, 3) for value in headings.values()}) > 1
+    among = among or loads
+    next_dash = len(COLOURS) * math.ceil(len(among) / len(COLOURS))
+    degrees = [np.degrees(item.response.excitation.heading) for item in loads]
+    shown = [
+        (item, rank, index, float(headings[index]))
+        for item, headings in zip(loads, degrees, strict=True)
+        for rank, index in enumerate(main_headings(item))
+    ]
+    headings_differ = len({round(heading, 3) for *_, heading in shown}) > 1
     return [
         _curves(
-            loads[case_index],
-            loads[case_index].channels.to_wave[heading_index],
-            f"{loads[case_index].case.name}, {heading:g}°" if headings_differ else "",
+            item,
+            item.channels.to_wave[index],
+            style=among.index(item) + rank * next_dash,
+            label=f"{item.case.name}, {heading:g}°" if headings_differ else "",
         )
-        for (case_index, heading_index), heading in headings.items()
+        for item, rank, index, heading in shown
     ]
 
 
@@ -217,20 +222,20 @@ def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
         No load case has turbulence.
     """
 
-    windy = [item for item in loads if has_wind(item)]
+    windy = {k: item for k, item in enumerate(loads) if has_wind(item)}
     if not windy:
         raise ValueError(
             "no load case has turbulence, so there is no transfer function to the wind"
         )
-    return [_curves(item, item.channels.to_wind) for item in windy]
+    return [_curves(item, item.channels.to_wind, style=k) for k, item in windy.items()]
 
 
 def response_curves(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     """Return the response spectra of load cases."""
-    return [_curves(item, item.spectra) for item in loads]
+    return [_curves(item, item.spectra, style=k) for k, item in enumerate(loads)]
 
 
-def _curves(item: LoadCaseResult, values: np.ndarray, label: str = "") -> Curves:
+def _curves(item: LoadCaseResult, values: np.ndarray, style: int, label: str = "") -> Curves:
     """Return values (frequencies, channels) of a load case with their labels, for a chart."""
     modes = item.point.modes
     return Curves(
@@ -240,4 +245,5 @@ def _curves(item: LoadCaseResult, values: np.ndarray, label: str = "") -> Curves
         units=tuple(item.channels.units),
         values=values,
         natural=dict(zip(modes.names, map(float, modes.frequency), strict=True)),
+        style=style,
     )

@@ -11,7 +11,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.inflowwind import HubWind
 from fowtio.formats.openfast.wind_files import require_rotor_inside
-from fowtio.study.obstacles import why_no_operation
+from fowtio.study.operability import why_no_operation
 from model.environment.sea import SeaState
 from model.turbine.aero.aerodynamics import Parked
 

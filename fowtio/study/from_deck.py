@@ -30,7 +30,7 @@ from fowtio.formats.text import find_file, find_paths, read_bytes, read_lines
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.folder import choice_warning, is_old_copy, paths_below
 from fowtio.study.load_cases import FROM_DECK, load_case_row
-from fowtio.study.obstacles import why_no_operation
+from fowtio.study.operability import why_no_operation
 from fowtio.study.rating import RPM, deck_rating
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry

@@ -299,6 +299,13 @@ class OptimisationStudy:
         return {case.name: replace(case, hours=hours.get(case.name, 0.0)) for case in self.cases}
 
     @property
+    def design_basis(self) -> dict[str, Any]:
+        """Those of life, S-N curve and frequency margin that differ from their defaults."""
+        names = "years", "detail", "environment", "frequency_margin"
+        values = {name: getattr(self, name) for name in names}
+        return {name: v for name, v in values.items() if v != getattr(OptimisationStudy, name)}
+
+    @property
     def fatigue_cases(self) -> tuple[LoadCase, ...]:
         """The load cases with hours."""
         return tuple(case for case in self.named_cases.values() if case.hours)
@@ -416,16 +423,8 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     # Problems are collected and raised together. `contents.is_valid(key)` is true if that input has
     # none so far, and `contents.rows(key, make)` converts each row of a table.
     contents = read_by_schema(OPTIMISATION_FILE, name)
-    cases = _load_cases(contents)
-    probabilities = {r["name"]: r["share"] for r in contents["cases"] if r["share"] is not None}
-    has_hull = contents["hull"] is not None
-    has_design_cases = any(probabilities.values()) or any(case.safety > 1 for case in cases)
-    if contents["site"] and (not has_hull or _names_lifetime(contents)):
-        of_site = site_cases(contents["site"])
-        cases = (*cases, *(case for case, _ in of_site))
-        probabilities |= {case.name: probability for case, probability in of_site}
-    case_names = [s.name for s in cases]
-
+    own_cases = _load_cases(contents)
+    cases, probabilities = _with_site_cases(contents, own_cases)
     dimensions = _dimensions(contents)
     tower = (contents["tower_diameter"], contents["tower_wall"])
     if (tower[0] is None) != (tower[1] is None):
@@ -437,42 +436,29 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     )
     constraints = contents.rows("constraints", _constraint)
 
-    if has_hull and dimensions:
+    if contents["hull"] is not None and dimensions:
         _check_hull_inputs(contents, [v.name for space in spaces.values() for v in space])
     if len(spaces) > 1 and not contents["stages"] and contents.is_valid("stages"):
         contents.problem("spaces", "several spaces need a table STAGES")
     _check_bands(contents)
     if contents.is_valid("cases"):
-        _check_quantities(contents, case_names, any(probabilities.values()))
+        _check_quantities(contents, [case.name for case in cases], any(probabilities.values()))
     if contents.is_valid("stages"):
         _check_stages(contents, stages)
         _check_constraints(contents, [s.name for s in stages])
     contents.raise_problems()
 
-    settings = {value.key: contents[value.key] for value in SEARCH_SETTINGS}
-    # Rainflow counting takes longer than the batched analysis of a parametric semisubmersible.
-    settings["del_method"] = settings["del_method"] or (
-        "rainflow" if contents["hull"] else "dirlik"
-    )
-    options = {option.key: contents[option.key] for option in _OPTIONS}
-    if has_hull and "wave_drift" not in contents.lines:
-        options["wave_drift"] = "members"
-    defaults = {
-        "line_dynamics": has_hull,
-        "must_pass": has_hull and (has_design_cases or contents["site"] is not None),
-        "cost_case": "" if has_hull else case_names[0],
-    }
     # All other fields are the file's values of the same names.
     return contents.make(
         OptimisationStudy,
         path=contents.path,
         title=contents.title,
-        **{key: value for key, value in defaults.items() if contents[key] is None},
+        **_dependent_defaults(contents, own_cases, cases),
         cost=_cost_file(contents),
         limits=DesignLimits(**{limit.key: contents[limit.key] for limit in _MOTION_LIMITS}),
         dimensions=dimensions,
-        settings=Settings(**settings),
-        options=options,
+        settings=_search_settings(contents),
+        options=_model_options(contents),
         reference=(contents["anchor_radius"], contents["line_length"]),
         cases=cases,
         probabilities=probabilities,
@@ -483,6 +469,50 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         bands=contents.rows("bands", _band) or DEFAULT_BANDS,
         section=None if None in tower else tower,
     )
+
+
+def _with_site_cases(
+    contents: Contents, cases: tuple[LoadCase, ...]
+) -> tuple[tuple[LoadCase, ...], dict[str, float]]:
+    """Add a site's load cases where the search needs them, and return all with their shares."""
+    shares = {row["name"]: row["share"] for row in contents["cases"] if row["share"] is not None}
+    if contents["site"] and (contents["hull"] is None or _names_lifetime(contents)):
+        of_site = site_cases(contents["site"])
+        cases = (*cases, *(case for case, _ in of_site))
+        shares |= {case.name: probability for case, probability in of_site}
+    return cases, shares
+
+
+def _search_settings(contents: Contents) -> Settings:
+    settings = {value.key: contents[value.key] for value in SEARCH_SETTINGS}
+    # Rainflow counting takes longer than the batched analysis of a parametric semisubmersible.
+    default_method = "rainflow" if contents["hull"] else "dirlik"
+    return Settings(**settings | {"del_method": settings["del_method"] or default_method})
+
+
+def _model_options(contents: Contents) -> dict[str, str]:
+    options = {option.key: contents[option.key] for option in _OPTIONS}
+    if contents["hull"] is not None and "wave_drift" not in contents.lines:
+        options["wave_drift"] = "members"
+    return options
+
+
+def _dependent_defaults(
+    contents: Contents, own_cases: Sequence[LoadCase], cases: Sequence[LoadCase]
+) -> dict[str, Any]:
+    """Return the values that the file leaves open, and whose defaults depend on its HullFile.
+
+    `own_cases` are those of the file's table, and `cases` also have those of its site.
+    """
+    has_hull = contents["hull"] is not None
+    has_shares = any(row["share"] for row in contents["cases"])
+    has_design_cases = has_shares or any(case.safety > 1 for case in own_cases)
+    defaults = {
+        "line_dynamics": has_hull,
+        "must_pass": has_hull and (has_design_cases or contents["site"] is not None),
+        "cost_case": "" if has_hull else cases[0].name,
+    }
+    return {key: value for key, value in defaults.items() if contents[key] is None}
 
 
 def _cost_file(contents: Contents) -> CostFile:

@@ -23,7 +23,7 @@ from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
 from fowtio.study.line_strength import LINE_STRENGTH, LineSpecification, line_specification
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
-from fowtio.study.obstacles import why_no_operation
+from fowtio.study.operability import why_no_operation
 from fowtio.study.parts import (
     COEFFICIENTS,
     GEOMETRY,
@@ -77,11 +77,13 @@ from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
 from model.hydro.coefficients import LOW_FREQUENCY
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.loads.sections import ExtraOutputs
+from model.loads.sn_curves import DETAILS, ENVIRONMENTS
 from model.reuse import cached_property
 from model.turbine.linearisation.table import TurbineTable
 from model.turbine.structure.blade import BLADE_DOFS
 from model.turbine.structure.tower import TOWER_MODES
 
+MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
 MASS_SOURCES = ("auto", "lin", "deck")
 IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
 """Types of images by suffix."""
@@ -317,6 +319,43 @@ class DesignLimits:
         return {name: limit for name, limit in limits.items() if limit is not None}
 
 
+def _read_factors(written: str, folder: Path) -> tuple[float, ...]:
+    factors = numbers().read(written, folder)
+    if len(factors) != 2 or min(factors) <= 0:
+        raise ValueError
+    return factors
+
+
+_FACTOR, _STRENGTH = number(above=0), number("MPa", above=0, maximum=MAX_STRENGTH / 1e6)
+_FACTORS = replace(numbers(), expected="two numbers above 0", read=_read_factors)
+# The keys are the attributes of `FatigueSettings`, which has the defaults.
+DESIGN_BASIS = tuple(
+    Value(name, key, kind, f"{text}; DEFAULT: {default}", None)
+    for name, key, kind, text, default in (
+        ("Life", "years", number("years", above=0), "design life", 25),
+        (
+            "FrequencyMargin",
+            "frequency_margin",
+            number("%", minimum=0, maximum=50),
+            "required margin of the tower modes to 1P and blade passing",
+            5,
+        ),
+        ("Detail", "detail", choice(DETAILS), "S-N curve of DNV-RP-C203", "D"),
+        ("Environment", "environment", choice(ENVIRONMENTS), "environment of that curve", "air"),
+        ("TowerDFF", "design_factor", _FACTOR, "design fatigue factor of tower and members", 3),
+        ("TowerSCF", "concentration", _FACTOR, "stress concentration factor", "of a girth weld"),
+        ("TowerStrength", "tower_strength", _STRENGTH, "design strength", "yield of S355 / 1.1"),
+        ("MemberSCF", "member_concentration", _FACTOR, "that at the ends of members", "unknown"),
+        ("MemberStrength", "member_strength", _STRENGTH, "their design strength", "355 / 1.15"),
+        ("MooringDFF", "mooring_factor", _FACTOR, "design fatigue factor of chain and wire", 5),
+        ("RopeDFF", "rope_factor", _FACTOR, "design fatigue factor of fibre ropes", 60),
+        ("ULSFactors", "uls_factors", _FACTORS, "on mean and dynamic tension", "1.3 1.75"),
+        ("ALSFactors", "als_factors", _FACTORS, "the same with a broken line", "1.0 1.1"),
+        ("CapacityFactor", "capacity_factor", _FACTOR, "line strength over the MBL", 0.95),
+    )
+)
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Study:
     """Study of one floating turbine, or of a farm.
@@ -347,6 +386,9 @@ class Study:
         Mode and published natural period [s].
     line_strength : tuple of LineSpecification
         For the design verdict.
+    design_basis : mapping
+        The life, curves, factors and strengths that the study states, by the attributes of
+        `FatigueSettings`.
     farm : FarmLayout or None
         The floaters of a farm. The other attributes then apply to each of them.
     """
@@ -398,6 +440,7 @@ class Study:
     published: tuple[tuple[str, float], ...] = ()
     line_strength: tuple[LineSpecification, ...] = ()
     limits: DesignLimits = field(default_factory=DesignLimits)
+    design_basis: Mapping[str, Any] = field(default_factory=dict)
     commission: Commission = field(default_factory=Commission)
     farm: FarmLayout | None = None
 
@@ -573,7 +616,7 @@ STUDY_FILE = Schema(
         ),
         "REFERENCES": REFERENCE_TABLES,
         "LINE STRENGTH": (LINE_STRENGTH,),
-        "DESIGN LIMITS": entries(DesignLimits),
+        "DESIGN BASIS": entries(DesignLimits) + DESIGN_BASIS,
         "REPORT": entries(Commission),
     },
 )
@@ -662,6 +705,7 @@ def load(path: str | Path) -> Study:
         published=tuple((row["mode"], row["period"]) for row in contents["published"]),
         line_strength=line_strength,
         limits=contents.make(DesignLimits),
+        design_basis={v.key: contents[v.key] for v in DESIGN_BASIS if contents[v.key] is not None},
         commission=contents.make(Commission),
         farm=farm,
     )

@@ -17,7 +17,7 @@ from fowtio.report.table import Table
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.bands import BandError
 from fowtio.validation.criteria import GROUPS, NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check, worst
-from fowtio.validation.reference.lacking import Lack
+from fowtio.validation.reference.missing_parts import Lack
 from fowtio.validation.replay.responses import Replay
 from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate

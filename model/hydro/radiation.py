@@ -194,7 +194,7 @@ def consistency_text(hydro: HydroCoefficients) -> str:
         return ""
     worst_dof = int(np.nanargmax(misfit))
     verdict = (
-        "as usual"
+        f"that is within the usual {100 * _USUAL:.0f} %"
         if misfit[worst_dof] < _USUAL
         else (f"up to {100 * _USUAL:.0f} % is usual, and inconsistent data give an alert")
     )

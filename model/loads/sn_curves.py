@@ -79,6 +79,7 @@ _CLASSES = {
 }
 # Table 2-4 has other thickness exponents for these classes.
 _CORROSION_EXPONENTS = {"C": 0.15, "C1": 0.15}
+DETAILS = tuple(_CLASSES)
 ENVIRONMENTS = ("air", "seawater", "free_corrosion")
 # DNV-OS-E301 (2010), table F1: slope and a of N = a S^-slope.
 _MOORING_STRESS = {

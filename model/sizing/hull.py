@@ -317,14 +317,16 @@ class Hull:
     @property
     def plating(self) -> tuple[Plating, ...]:
         """The walls and plates by part, thickness and material."""
-        masses: dict[tuple[str, float, float], float] = defaultdict(float)
+        areas: dict[tuple[str, float, float], float] = defaultdict(float)
         member_masses = self.steel[:, 3, 3].tolist()  # this moment is ∫ 1 dm
-        for m, mass in zip(self.members, member_masses, strict=True):
-            masses[m.part, m.wall, m.density] += max(mass, 0.0)
+        for member, mass in zip(self.members, member_masses, strict=True):
+            if member.wall:
+                # The area follows from the mass, and so includes the end plates.
+                area = max(mass, 0.0) / (member.density * member.wall)
+                areas[member.part, member.wall, member.density] += area
         return tuple(
-            Plating(name=part, area=mass / (density * wall), thickness=wall, density=density)
-            for (part, wall, density), mass in masses.items()
-            if wall
+            Plating(name=part, area=area, thickness=wall, density=density)
+            for (part, wall, density), area in areas.items()
         )
 
     def filled(self, mass: float, moment: NDArray) -> Ballast:

@@ -30,13 +30,15 @@ function moveSlider(name) {
 
 function showControls() {
   for (const [name, text] of Object.entries(SLIDERS)) {
-    at(name).parentElement.hidden = !(name in position);
-    if (!(name in position)) continue;
-    const values = stops(positions, name), own = position[name] === points[0].position[name];
-    Object.assign(at(name), { max: values.length - 1, value: values.indexOf(position[name]), disabled: values.length < 2 });
+    const values = name in position ? stops(positions, name) : [];
+    at(name).parentElement.hidden = values.length < 2; // the description gives a value that cannot change
+    if (!values.length) continue;
+    const own = position[name] === points[0].position[name];
+    Object.assign(at(name), { max: values.length - 1, value: values.indexOf(position[name]) });
     at(name).ariaValueText = at(`${name}-value`).textContent = (own && points[0].labels[name]) || text(position[name]);
   }
   for (const group of document.querySelectorAll("fieldset")) group.hidden = !group.querySelector("label:not([hidden])");
+  at("restore").hidden = !document.querySelector("fieldset:not([hidden])");
   at("description").textContent = points[0].description;
   at("status").textContent = DESIGNS.map((design, d) => (solved[d] ? "" : `${design.title} has no solution here.`)).join(" ");
   const alerts = new Set(DESIGNS.flatMap((design, d) => [...(solved[d]?.alerts ?? []), ...points[d].omitted]));

@@ -18,7 +18,8 @@ def errors(path: str, *cases: str) -> pd.DataFrame:
     model = fowtio.build(path)
     rows = {}
     for reference in fowtio.load(path).references:
-        if cases and reference.case not in cases:
+        is_repeated = (reference.case, "RAO") in rows  # only its first reference is shown
+        if is_repeated or (cases and reference.case not in cases):
             continue
         compared = fowtio.validate(model, reference).channels
         channels = [channel for channel in compared if channel.name in CHANNELS]

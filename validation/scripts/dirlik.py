@@ -14,9 +14,9 @@ import pandas as pd
 
 import fowtio
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import within_turbine_data
+from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.results.rainflow import rainflow_del
 from model.catalogue import STEEL_EXPONENT
 from model.loads.channels import channel_response, response_spectra

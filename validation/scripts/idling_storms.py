@@ -15,10 +15,10 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.load_case_points import assemble_model
-from fowtio.lifetime.fatigue.bounds import TOWER_STRESS
-from fowtio.lifetime.fatigue.simulated import with_simulations
 from fowtio.lifetime.fatigue.tower import stress_utilisations
 from fowtio.lifetime.streaming import Work
+from fowtio.lifetime.verdict.bounds import TOWER_STRESS
+from fowtio.lifetime.verdict.simulated import with_simulations
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, components
 from model.loads.statistics import stack

@@ -15,8 +15,7 @@ from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
 from fowtio.errors import FileInUseError
 from fowtio.export.fmu.export import export_study
-from fowtio.lifetime.fatigue.report import fatigue_document
-from fowtio.lifetime.fatigue.settings import FatigueSettings
+from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.parallel import workers
 from fowtio.progress import log
 from fowtio.report.document import Document, Rows, Verbatim
@@ -98,15 +97,6 @@ def _loads_command(study: OptimisationStudy, design: Path) -> str:
         words += ["--site", site.path.stem if is_bundled else str(site.path)]
     if study.dlcs:
         words += ["--dlc", ",".join(study.dlcs)]
-    for option, name in (
-        ("--curve", "detail"),
-        ("--environment", "environment"),
-        ("--life", "years"),
-    ):
-        if getattr(study, name) != getattr(FatigueSettings, name):
-            words += [option, str(getattr(study, name))]
-    if study.frequency_margin != FatigueSettings.frequency_margin:
-        words += ["--frequency-margin", f"{100 * study.frequency_margin:g}"]
     if study.section:
         words += ["--diameter", str(study.section[0]), "--wall", str(study.section[1])]
     return f"to repeat the verdict: {shlex.join(words)}"

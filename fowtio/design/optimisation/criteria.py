@@ -10,12 +10,12 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.lifetime.directions import turned
-from fowtio.lifetime.fatigue import bounds
-from fowtio.lifetime.fatigue.bounds import at_worst, widened
-from fowtio.lifetime.fatigue.deficits import DEFICITS
-from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.load_cases import NORMAL, dominant_sea, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.verdict import bounds
+from fowtio.lifetime.verdict.bounds import at_worst, widened
+from fowtio.lifetime.verdict.deficits import DEFICITS
+from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.results.checks.results import LARGE_ANGLE, LARGE_OFFSET, slack_ratios
 from model.loads.resultants import HEEL, OFFSET
 from model.sizing.quantities import CRITERIA, LINEARITY, LIVES, SLACK, STALL

@@ -19,17 +19,17 @@ from fowtio.design.optimisation.criteria import SearchBasis, utilisations
 from fowtio.design.tuning.tune import tune
 from fowtio.errors import FowtioError, ModelError
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.study import (
+from fowtio.lifetime.fatigue.tower import tower_stations
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.moorings.line_loads import mooring_loads
+from fowtio.lifetime.verdict.criteria import frequency_criterion
+from fowtio.lifetime.verdict.study import (
     FatigueStudy,
     fatigue_study,
     tower_section,
     with_design_channels,
     with_section,
 )
-from fowtio.lifetime.fatigue.tower import tower_stations
-from fowtio.lifetime.fatigue.verdicts import frequency_criterion
-from fowtio.lifetime.load_table import LoadTable
-from fowtio.lifetime.moorings.line_loads import mooring_loads
 from fowtio.study.optimisation import OptimisationStudy
 from fowtio.study.study_file import Options, Study
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
@@ -326,11 +326,8 @@ def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
 def fatigue_settings(study: OptimisationStudy) -> FatigueSettings:
     """Return the settings of a study's design verdict; raise ModelError."""
     return FatigueSettings(
-        detail=study.detail,
-        environment=study.environment,
-        years=study.years,
         section=study.section and tower_section(*study.section),
-        frequency_margin=study.frequency_margin,
         as_is=study.hull is None,
+        **study.design_basis,
         **study.limits.given_limits,
     )

@@ -232,6 +232,7 @@ class DesignModel(ABC):
             **self._chosen_options,
             **{value.key: getattr(self.study.settings, value.key) for value in SEARCH_SETTINGS},
             **self.study.limits.given_limits,
+            **self.study.design_basis,
             "cases": _rows(cases, folder),
         }
         if values["duration"] == Settings.duration:  # a site may then give that of its sea states

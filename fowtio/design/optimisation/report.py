@@ -26,8 +26,8 @@ from fowtio.design.optimisation.statements import (
 from fowtio.design.optimisation.tables import label, percent, unit
 from fowtio.design.optimisation.verification import LEAST_MARGIN
 from fowtio.lifetime.fatigue.basis import basis_alerts
-from fowtio.lifetime.fatigue.report import criterion_data, next_steps
-from fowtio.lifetime.fatigue.verdicts import verdict_table
+from fowtio.lifetime.verdict.criteria import verdict_table
+from fowtio.lifetime.verdict.report import criterion_data, next_steps
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, number

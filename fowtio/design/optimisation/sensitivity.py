@@ -12,7 +12,7 @@ from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import evaluate
 from fowtio.design.optimisation.run import OptimisationResult, StageResult
 from fowtio.design.optimisation.verification import Verification
-from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.progress import log
 from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable

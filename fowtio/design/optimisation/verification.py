@@ -19,8 +19,8 @@ from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.tuning.report import outcome
 from fowtio.design.tuning.tune import Targets, discon_path, tune
 from fowtio.errors import FowtioError
-from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
 from fowtio.lifetime.streaming import Work
+from fowtio.lifetime.verdict.study import FatigueStudy, fatigue_study
 from fowtio.parallel import workers
 from fowtio.progress import prefixed
 from fowtio.study.building.model import build

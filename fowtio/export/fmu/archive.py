@@ -15,7 +15,7 @@ import fowtio
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import Description, FmuVariable
-from fowtio.export.fmu.names import UNITS
+from fowtio.export.fmu.names import BASE_UNITS, unit_definition
 from fowtio.export.fmu.reference import reference_files
 from fowtio.export.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
 from fowtio.export.fmu.runtime.binary import (
@@ -193,7 +193,7 @@ def _model_structure(d: Description) -> dict:
     ]
     initial = sorted([p for p, _ in outputs] + states + [p for p, _ in derivatives])
     return {
-        "units": [(name, UNITS[name]) for name in UNITS if name in used_units and name != "1"],
+        "units": [(u, unit_definition(u)) for u in BASE_UNITS if u in used_units and u != "1"],
         "outputs": constants + outputs,
         "derivatives": derivatives,
         "initial": initial,

@@ -125,39 +125,61 @@ def build_tables(
 ) -> FmuTables:
     """Return the tables of the FMU's own sea, turbulence, rotor, drag and moorings.
 
-    They are the data of the parts that the FMU computes beside its linear state spaces. `solved`
-    and `reductions` have the load case and its reduced model at each operating point, and
-    `case_index` is the exported load case among the operating points. `groups` are the groups of
-    inputs. `moorings` and `controller` say whether these act inside the FMU, and `dynamic_lines`
-    whether the study has such lines, even if still water leaves them out.
+    They are the data of the parts that the FMU computes beside its linear state spaces. The table
+    of a part that the FMU lacks is None.
+
+    Parameters
+    ----------
+    solved, reductions : sequence
+        The load case and its reduced model at each operating point.
+    case_index : int
+        The operating point of the exported load case.
+    groups : collection of str
+        The groups of inputs.
+    moorings, controller : bool
+        Whether these act inside the FMU.
+    dynamic_lines : bool
+        Whether the study has such lines, even if still water leaves them out.
     """
-    result = solved[case_index].result
+    exported = solved[case_index]
+    result = exported.result
     points = [case.result.point for case in solved]
     moorings = moorings and result.point.system.mooring is not None
-    sea = _sea_table(solved[case_index]) if "sea" in groups else None
-    rotor = _rotor(result.model, points, case_index, controller)
-    # This filter turns the wind measured at the hub into the average over the rotor.
-    wind_filter = None
-    if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
-        winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
-        wind_filter = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
+
+    sea = _sea_table(exported) if "sea" in groups else None
     drag = drag_of([case.result for case in solved])
-    drag = None if drag is None else with_fewer_elements(drag)
+    if drag is not None:
+        drag = with_fewer_elements(drag)
+
+    rotor = _rotor(result.model, points, case_index, controller)
+    turbulence = None
+    if "turbulence" in groups:
+        turbulence = _turbulence_table(solved, reductions, case_index)
+    # A controller, or the choice between operating points, needs the wind over the whole rotor.
+    needs_rotor_wind = rotor is not None or len(points) > 1
+    has_wind_input = "wind" in groups and result.point.rotor
+
     return FmuTables(
         sea=sea,
         sea_noise=_sea_noise(result) if sea else None,
         drag=drag,
-        morison=_morison_table(solved[case_index], sea, drag) if sea and drag else None,
-        turbulence=_turbulence_table(solved, reductions, case_index)
-        if "turbulence" in groups
-        else None,
+        morison=_morison_table(exported, sea, drag) if sea and drag else None,
+        turbulence=turbulence,
         periodic=_periodic_table(solved),
         rotor=rotor,
         mooring=_mooring_table(points, case_index) if moorings else None,
         line_drag=tuple(map(_line_drag, solved)) if result.response.lines is not None else None,
-        wind_filter=wind_filter,
+        wind_filter=_wind_filters(result.model, points)
+        if has_wind_input and needs_rotor_wind
+        else None,
         valid_range=_valid_range(result, points[-1].wind_speed, moorings, dynamic_lines),
     )
+
+
+def _wind_filters(model: Model, points: Sequence[OperatingPoint]) -> np.ndarray:
+    """Return for each operating rotor the filter from the wind at the hub to its rotor average."""
+    rotors = [(nominal_wind(model, p.wind_speed), p.rotor) for p in points if p.rotor]
+    return np.stack([averaging_filter(wind, rotor) for wind, rotor in rotors])
 
 
 def _valid_range(

@@ -22,6 +22,7 @@ from fowtio.export.fmu.build_tables import longest_substep, nominal_wind
 from fowtio.export.fmu.description import GROUPS, Description, describe
 from fowtio.export.fmu.linear_model import Linearised, linearise
 from fowtio.export.fmu.omissions import omission_alerts
+from fowtio.export.fmu.omitted_response import unreached_alerts
 from fowtio.export.fmu.runtime.binary import runtime_binary, target_platforms
 from fowtio.export.fmu.simulation.runner import need_fmpy
 from fowtio.export.fmu.transient import transient_alerts, transient_duration
@@ -33,7 +34,6 @@ from fowtio.export.fmu.trials.suite import (
     run_trials,
     trial_alerts,
 )
-from fowtio.export.fmu.unreached import unreached_alerts
 from fowtio.export.state_space.alerts import stability_alerts
 from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log

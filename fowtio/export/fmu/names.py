@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import numpy as np
-
+from fowtio.formats.units import from_si
 from model.catalogue import definition
 
 MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
@@ -11,19 +10,19 @@ COMMAND_MODE = "command_mode"
 COMMANDS = {COMMAND_MODE: "1", "torque_command": "N m", "power_command": "W"}  # columns
 COMMAND_MODES = ("controller", "torque", "set-point", "forced power")  # as in controller.h
 STATUS = "in_range"  # row
-UNITS = {
-    "m": ({"m": 1}, {}),
-    "s": ({"s": 1}, {}),
-    "rad": ({"rad": 1}, {"deg": 180 / np.pi}),
-    "m/s": ({"m": 1, "s": -1}, {}),
-    "m/s2": ({"m": 1, "s": -2}, {}),
-    "rad/s": ({"rad": 1, "s": -1}, {"deg/s": 180 / np.pi}),
-    "rad/s2": ({"rad": 1, "s": -2}, {"deg/s2": 180 / np.pi}),
-    "N": ({"kg": 1, "m": 1, "s": -2}, {"kN": 1e-3}),
-    "N.m": ({"kg": 1, "m": 2, "s": -2}, {"kN.m": 1e-3}),
-    "1/s": ({"s": -1}, {}),
-    "W": ({"kg": 1, "m": 2, "s": -3}, {"kW": 1e-3}),
-    "1": ({}, {}),
+BASE_UNITS = {  # exponents
+    "m": {"m": 1},
+    "s": {"s": 1},
+    "rad": {"rad": 1},
+    "m/s": {"m": 1, "s": -1},
+    "m/s2": {"m": 1, "s": -2},
+    "rad/s": {"rad": 1, "s": -1},
+    "rad/s2": {"rad": 1, "s": -2},
+    "N": {"kg": 1, "m": 1, "s": -2},
+    "N.m": {"kg": 1, "m": 2, "s": -2},
+    "1/s": {"s": -1},
+    "W": {"kg": 1, "m": 2, "s": -3},
+    "1": {},
 }
 DISPLAY = {"rad": "deg", "rad/s": "deg/s", "rad/s2": "deg/s2", "N": "kN", "N.m": "kN.m", "W": "kW"}
 NOMINAL = {"rad": 0.1, "rad/s": 0.1, "rad/s2": 0.1, "N": 1e6, "N.m": 1e8, "W": 1e6}
@@ -89,9 +88,15 @@ _INPUTS = {
 def si_unit(unit: str) -> str:
     """Unit of FMI for a unit of the model; raise ValueError when there is none."""
     out = _SI.get(unit, unit)
-    if out not in UNITS:
-        raise ValueError(f"unit {unit!r} is none of {', '.join(UNITS)}")
+    if out not in BASE_UNITS:
+        raise ValueError(f"unit {unit!r} is none of {', '.join(BASE_UNITS)}")
     return out
+
+
+def unit_definition(unit: str) -> tuple[dict[str, int], dict[str, float]]:
+    """Return the exponents of the base units of an FMI unit, and its display unit's factor."""
+    display = {DISPLAY[unit]: from_si(DISPLAY[unit])} if unit in DISPLAY else {}
+    return BASE_UNITS[unit], display
 
 
 def input_name(name: str) -> tuple[str, str]:

@@ -1,5 +1,1 @@
-"""Fatigue and ultimate loads over a lifetime at a site.
-
-`study` has the damage of tower base and moorings, and `ultimate` the largest loads.
-`tables`, `figures` and `report` present them.
-"""
+"""Fatigue and strength of tower and hull members, and the settings of their analysis."""

@@ -7,11 +7,12 @@ References
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.study.line_strength import require_positive
+from fowtio.study.study_file import MAX_STRENGTH, Study
 from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.sn_curves import sn_curve
@@ -19,7 +20,6 @@ from model.turbine.structure.resonance import REQUIRED_MARGIN
 
 # Several times the largest that are built; larger values are in mm or cm and give false passes
 MAX_TOWER_DIAMETER, MAX_WALL = 50.0, 1.0  # m
-MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
 _POSITIVE = (
     *("design_factor", "concentration", "tower_strength"),
     *("member_concentration", "member_strength"),
@@ -30,11 +30,13 @@ _POSITIVE = (
 class FatigueSettings(MooringSettings):
     """Settings of the fatigue analysis, the mooring checks and the design verdict.
 
+    An attribute that has its default takes the value of the study's design basis, if there is one.
+
     Attributes
     ----------
     offset_limit, heel_limit, acceleration_limit, air_gap_limit, broken_offset_limit : float or None
-        Limits of the design verdict [m, rad, m/s², m, m]; None: that of the study, if it has one.
-        The air gap below a study's AirGapPoints has the limit 0 by default.
+        Limits of the design verdict [m, rad, m/s², m, m]. The air gap below a study's AirGapPoints
+        has the limit 0 by default.
     frequency_margin : float
         Required margin of the tower modes to 1P and blade passing, as a fraction; 0 is no limit.
     detail, environment : str
@@ -133,3 +135,9 @@ class FatigueSettings(MooringSettings):
         known = (RAINFLOW, *RANGE_METHODS)
         if self.method not in known:
             raise ModelError(f"unknown method {self.method!r}; use one of {', '.join(known)}")
+
+    def with_basis_of(self, study: Study) -> FatigueSettings:
+        """Return the settings with the study's limits and design basis in place of defaults."""
+        stated = {**study.limits.given_limits, **study.design_basis}
+        unset = (name for name in stated if getattr(self, name) == getattr(FatigueSettings, name))
+        return replace(self, **{name: stated[name] for name in unset})

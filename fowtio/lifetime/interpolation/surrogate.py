@@ -17,8 +17,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 import numpy as np
 
-from fowtio.lifetime.gains import EDGES, HEADINGS, ORDERS
 from fowtio.lifetime.interpolation.population import Population
+from fowtio.lifetime.response_to_seas import EDGES, HEADINGS, ORDERS
 from fowtio.lifetime.streaming import Row
 from model.catalogue import Location, definition, located_at
 from model.conventions import unit_vector

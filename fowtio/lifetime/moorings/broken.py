@@ -30,7 +30,7 @@ from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
 from model.mooring.network import subsystem
 from model.mooring.system import mooring_state
-from model.sizing.damage import line_failures, rest_position, seen_from, steady_load
+from model.sizing.broken_line import line_failures, rest_position, seen_from, steady_load
 
 # The mean yaw in the moved axes turns the thrust. Soft moorings amplify this: 1° moves OC4 by 7 %.
 YAW_TOLERANCE, MAX_YAW = np.radians([0.1, 2.0])  # sought, and accepted after MAX_TURNS

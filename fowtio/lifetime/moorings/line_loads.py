@@ -27,7 +27,7 @@ from model.mooring.system import (
     mooring_state,
     uplift_angles,
 )
-from model.sizing.damage import steady_load
+from model.sizing.broken_line import steady_load
 from model.turbine.control.response import ROTOR_SIGNALS
 
 _CIRCLE = np.exp(1j * np.linspace(0, 2 * np.pi, 73))

@@ -135,35 +135,29 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     """Return the parts of the model (keys of `PARTS`) that a load case uses.
 
     Each OpenFAST input belongs to such a part, and causes an alert only if that part is in use.
-    `PARTS` says in words when each part applies; `used` below has the same conditions as code.
+    `PARTS` says in words when each part applies; the functions below have these conditions as code.
     """
-    study = source.study
-    turbine = turbine_model(model, case.operation)
     # The load case that repeats the deck's own simulation is named "deck".
     is_deck_case = case.name == "deck" and any(
         case.name == known.name for known in source.load_cases
     )
-    has_waves = any(sea.kind != "still" for sea in case.seas)
-    from_structure = turbine_table(model, case.operation) is None  # not from tabulated matrices
-    has_wind_loads = from_structure and case.wind_speed > 0
-    has_rotor_model = isinstance(turbine, ControlledTurbine | HeldTurbine)
-    closed_loop = has_rotor_model and source.original.closed_loop
-    second_order = has_waves and study.drift_file is None and study.options.wave_drift == "full"
-    aeroelastic = is_aeroelastic(model, case.operation)
-    # A rotor mode is free if the model has one of its DOFs, whose names begin with the mode's.
-    dofs = [d for d in model.structure.rotor_dofs if model.dofs == ALL_DOFS or d in model.dofs]
-    is_free = {m: aeroelastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
-    operating = case.wind_speed > 0 and case.parked is None
-    turning = case.wind_speed > 0 and (case.parked is None or case.parked.idling)
-
     used = {
         "always": True,
-        "dofs": not study.dofs,
+        "dofs": not source.study.dofs,
         "condition": is_deck_case,
+        **_floater_parts(model, source, case),
+        **_structural_parts(model, case),
+        **_aerodynamic_parts(model, source, case, is_deck_case),
+    }
+    return {part for part in PARTS if used[part]}
+
+
+def _floater_parts(model: Model, source: Source, case: LoadCase) -> dict[str, bool]:
+    study = source.study
+    has_waves = any(sea.kind != "still" for sea in case.seas)
+    second_order = has_waves and study.drift_file is None and study.options.wave_drift == "full"
+    return {
         "platform": study.parts.platform_mass is None,
-        "structure": from_structure,
-        "elastic blades": any(is_free[mode] for mode in BLADE_MODES),
-        "no rotation": not (aeroelastic and turning),
         "potential flow": study.hydro is None,
         "excitation": has_waves and study.hydro is None,
         "waves": has_waves,
@@ -171,19 +165,46 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
         "sum frequencies": second_order and source.original.sum_forces is not None,
         "mooring": model.mooring is not None,
         "line dynamics": model.mooring is not None and model.mooring.dynamics is not None,
-        "aerodynamics": (is_deck_case or has_wind_loads)
-        and not (has_rotor_model and study.rotor and study.rotor.path),
+    }
+
+
+def _structural_parts(model: Model, case: LoadCase) -> dict[str, bool]:
+    from_structure = turbine_table(model, case.operation) is None  # not from tabulated matrices
+    aeroelastic = is_aeroelastic(model, case.operation)
+    # A rotor mode is free if the model has one of its DOFs, whose names begin with the mode's.
+    dofs = [d for d in model.structure.rotor_dofs if model.dofs == ALL_DOFS or d in model.dofs]
+    is_free = {m: aeroelastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
+    turning = case.wind_speed > 0 and (case.parked is None or case.parked.idling)
+    return {
+        "structure": from_structure,
+        "elastic blades": any(is_free[mode] for mode in BLADE_MODES),
+        "no rotation": not (aeroelastic and turning),
+        **{f"free {mode}": is_free[mode] for mode in ROTOR_MODES},
+        **{f"locked {mode}": from_structure and not is_free[mode] for mode in ROTOR_MODES},
+    }
+
+
+def _aerodynamic_parts(
+    model: Model, source: Source, case: LoadCase, is_deck_case: bool
+) -> dict[str, bool]:
+    study = source.study
+    in_wind = case.wind_speed > 0
+    has_wind_loads = in_wind and turbine_table(model, case.operation) is None
+    turbine = turbine_model(model, case.operation)
+    has_rotor_model = isinstance(turbine, ControlledTurbine | HeldTurbine)
+    has_rotor_table = bool(has_rotor_model and study.rotor and study.rotor.path)
+    closed_loop = has_rotor_model and source.original.closed_loop
+    aeroelastic = is_aeroelastic(model, case.operation)
+    has_blades = has_rotor_model and aeroelastic
+    return {
+        "aerodynamics": (is_deck_case or has_wind_loads) and not has_rotor_table,
         "wind": has_wind_loads,
         "operation": has_rotor_model,
         "closed loop": closed_loop,
         "elements": has_wind_loads and aeroelastic,
-        "blades": has_rotor_model and aeroelastic,
-        "inflow": (closed_loop or (has_rotor_model and aeroelastic))
-        and study.options.inflow == "deck",
-        "matrices in wind": case.wind_speed > 0 and not aeroelastic,
-        "matrices in operation": operating and not aeroelastic,
+        "blades": has_blades,
+        "inflow": (closed_loop or has_blades) and study.options.inflow == "deck",
+        "matrices in wind": in_wind and not aeroelastic,
+        "matrices in operation": in_wind and case.parked is None and not aeroelastic,
         "table in closed loop": closed_loop and not aeroelastic,
-        **{f"free {mode}": is_free[mode] for mode in ROTOR_MODES},
-        **{f"locked {mode}": from_structure and not is_free[mode] for mode in ROTOR_MODES},
     }
-    return {part for part in PARTS if used[part]}

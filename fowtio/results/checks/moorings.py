@@ -23,7 +23,7 @@ from model.mooring.system import (
     tension_names,
     uplift_angles,
 )
-from model.sizing.damage import power_cables
+from model.sizing.broken_line import power_cables
 
 _FIBRE_DENSITY = 2000.0  # kg/m³; polyester has 1380
 

@@ -20,7 +20,7 @@ from fowtio.report.quantities import dof_label
 from fowtio.results.checks.equilibrium import is_rotor_mode
 from fowtio.results.checks.registry import Finding, Inaccuracy, check, run_checks
 from fowtio.study.building.source import source_of
-from fowtio.study.obstacles import why_not_rosco
+from fowtio.study.operability import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
 from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController

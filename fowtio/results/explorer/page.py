@@ -23,7 +23,7 @@ from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
 from fowtio.results.checks import operating_point_alerts
 from fowtio.results.explorer.data import design_data
-from fowtio.results.explorer.variations import slider_stops
+from fowtio.results.explorer.variations import Variations, slider_stops
 from model.values import fingerprint
 
 _REPORT = "report.html"  # beside which a brief page stands
@@ -110,10 +110,15 @@ def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dic
         raise ModelError(f"no load case can be solved. {designs[0]['points'][0]['omitted'][0]}")
     return {
         "designs": designs,
-        # The page opens with the first load case whose sea has a peak period.
-        "start": next(k for k, group in enumerate(groups) if next(iter(group)).sea.peak_period),
+        "start": _opening_case(groups),
         "channels": [
             {"name": name, "label": panel_label(name), "unit": display_unit(unit)}
             for name, unit in units.items()
         ],
     }
+
+
+def _opening_case(groups: Sequence[Variations]) -> int:
+    """Return the first load case that has variations and a peak period, or the nearest to that."""
+    merits = [(len(group) > 1, bool(next(iter(group)).sea.peak_period)) for group in groups]
+    return merits.index(max(merits))

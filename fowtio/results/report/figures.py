@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import slug
-from fowtio.report.chart import Axis, Chart, Curve, line_style, single_panel
+from fowtio.report.chart import Axis, Chart, Curve, single_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
     MOTIONS,
@@ -21,7 +21,7 @@ from fowtio.report.quantities import (
     tension_names,
     worth_drawing,
 )
-from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
+from fowtio.results.charts import Curves, line_styles, spectrum_chart, transfer_chart
 from fowtio.results.labelled import wave_transfers, wind_transfers
 from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.results.scene.drawing import draw_scene
@@ -67,7 +67,7 @@ def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]
     groups: dict[str, list[LoadCaseResult]] = {}
     for item in loads:
         groups.setdefault(item.point.label, []).append(item)
-    return [(where, wave_transfers(items)) for where, items in groups.items()]
+    return [(where, wave_transfers(items, among=loads)) for where, items in groups.items()]
 
 
 def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) -> Drawing:
@@ -79,13 +79,14 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
     in_range = [in_band(p, _PERIODS) for p in period]
     size = [_median_magnitude(rao) for rao in transfers]
 
+    styles = line_styles(transfers)
     shortest, longest = _PERIODS
     x = Axis(low=shortest, high=longest, label="Period [s]")
     panels = []
     for name in _shown(transfers[0], channels, _largest(transfers, size)):
         curves = [
-            Curve(x=p[rows], y=np.abs(rao.channel(name)[rows]), label=rao.label, **line_style(n))
-            for n, (rao, p, rows) in enumerate(zip(transfers, period, in_range, strict=True))
+            Curve(x=p[rows], y=np.abs(rao.channel(name)[rows]), label=rao.label, **style)
+            for rao, p, rows, style in zip(transfers, period, in_range, styles, strict=True)
         ]
         panels.append(single_panel(_title(transfers[0], name), curves, x))
     return Drawing(

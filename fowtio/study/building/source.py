@@ -15,7 +15,7 @@ from fowtio.formats.deck.coverage.entries import Entry
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.modules import Modules
-from fowtio.study.obstacles import why_no_operation
+from fowtio.study.operability import why_no_operation
 from fowtio.study.study_file import Study
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody

@@ -332,12 +332,13 @@ def read_hull(
     if path.suffix.lower() in SUFFIXES:
         return _of_windio(path)
     text, written = _text_and_data(path, changes or {})
-    data, unused = evaluated(path, text, written)
+    data, unused_parameters = evaluated(path, text, written)  # with numbers in place of formulas
     kind = data.pop("kind", None)
     title = data.pop("title", path.stem)
     if kind not in HULLS:
         raise FormatError(path, expected=f"kind = one of {', '.join(HULLS)}", found=repr(kind))
 
+    # The shape is given at the top level of the file; tower, moorings and the rest are tables.
     shape, tables = _checked_tables(path, kind, data, text)
     values = {name: dict(table.values) for name, table in tables.items()}
     tower = _tower(tables["tower"])
@@ -349,26 +350,29 @@ def read_hull(
         shape={name: value for name, value in data.items() if name not in TABLES},
         **values | {"tower": tower},  # type: ignore[arg-type]
         text=text,
-        notes=tuple(f"no formula uses the parameter {name}" for name in sorted(unused)),
+        notes=tuple(f"no formula uses the parameter {name}" for name in sorted(unused_parameters)),
     )
     if kind == "mesh":
-        return replace(
-            file, shape=file.shape | {"file": str(relative_path(shape["file"], path.parent))}
-        )
+        mesh_file = relative_path(shape["file"], path.parent)
+        return replace(file, shape=file.shape | {"file": str(mesh_file)})
     if kind == "members":
         hull, anchors = MembersReader(path, text).hull(shape.values, values)
         return _with_members(file, hull, anchors, tables)
+    top = tower_base if tower is None else float(tower.height[0])
+    return _with_family_hull(file, shape, top)
 
-    if kind == "spar":
+
+def _with_family_hull(file: HullFile, shape: Contents, top: float) -> HullFile:
+    """Return the file with the hull of its parametric family, which reaches up to `top` [m]."""
+    if file.kind == "spar":
         file = replace(file, shape={"profile": _spar_profile(shape.values).tolist()})
         dimensions = file.shape
-    else:  # only the dimensions that the file states
+    else:  # only the dimensions that the file states; the family has defaults for the others
         dimensions = {name: value for name, value in shape.values.items() if name in shape.lines}
-    top = tower_base if tower is None else float(tower.height[0])
     try:
-        return replace(file, hull=_hull(kind, dimensions, file.platform, file.mooring, top))
+        return replace(file, hull=_hull(file.kind, dimensions, file.platform, file.mooring, top))
     except ValueError as error:
-        raise CaseError([Problem(str(error), path)]) from None
+        raise CaseError([Problem(str(error), file.path)]) from None
 
 
 def _of_windio(path: Path) -> HullFile:

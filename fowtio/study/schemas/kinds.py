@@ -11,16 +11,10 @@ from typing import Any
 import numpy as np
 
 from fowtio.formats import text as texts
+from fowtio.formats.units import from_si
 
-# Size of the SI unit (radians, rad/s, W, fractions) in the units that files use
-IN_FILES = {
-    "%": 100.0,
-    "deg": 180 / np.pi,
-    "deg/s": 180 / np.pi,
-    "deg/(m/s)": 180 / np.pi,
-    "rpm": 30 / np.pi,
-    "MW": 1e-6,
-}
+# Values in other units, such as Hz or years, are kept as they are written.
+_CONVERTED = ("%", "deg", "deg/s", "deg/(m/s)", "rpm", "MW", "MPa")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -79,13 +73,13 @@ def number(
     Parameters
     ----------
     unit : str
-        Unit in the file; those in `IN_FILES` are converted.
+        Unit in the file; angles, per cent, rpm, MW and MPa are converted.
     above, minimum, maximum : float, optional
         Bounds in the unit of the file: exclusive lower, inclusive lower, inclusive upper.
     whole : bool
         Accept whole numbers only and return int.
     """
-    factor = IN_FILES.get(unit, 1.0)
+    factor = from_si(unit) if unit in _CONVERTED else 1.0
     expected = "a whole number" if whole else "a number"
     if None not in (minimum, maximum):
         expected += f" from {minimum:g} to {maximum:g}"

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import combinations
+from typing import NamedTuple
 
 import numpy as np
 
@@ -60,6 +61,12 @@ _SURGE_AND_PITCH = [0, 4]  # indices of the platform motions, and of the loads F
 
 Floater = Callable[[Sequence[float]], Sequence[ConstantMatrices]]
 """Returns the parts of a floater about the origin, the platform first, at an offset (6,)."""
+
+
+class _SteadyLoads(NamedTuple):
+    force: np.ndarray  # generalised forces (dofs,)
+    thrust: float  # N
+    torque: float  # N m
 
 
 @dataclass(frozen=True, eq=False)
@@ -169,7 +176,7 @@ class LinearisedTurbine:
         torque_derivative = reindex(
             self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs
         )
-        _, thrust, _ = self._mean_load
+        thrust = self._steady_loads.thrust
         return FreeRotor(
             turbine=turbine,
             structure=self._known.structure,
@@ -672,20 +679,20 @@ class LinearisedTurbine:
         return weight + sum(part.force - part.stiffness @ (point - part.point) for part in others)
 
     @cached_property
-    def _mean_load(self) -> tuple[np.ndarray, float, float]:
-        """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m]."""
-        loads = self._mean_loads
+    def _steady_loads(self) -> _SteadyLoads:
+        """The loads at the operating point, from the evidence that `_mean_loads` has collected."""
+        evidence = self._mean_loads
         if self._derivatives.wind_speed == 0:
-            none_balanced = np.zeros(6, bool)
-            force = loads.force(0.0, 0.0, none_balanced)  # without thrust and torque
-            constant, _, _ = loads.model.T  # the load that depends on neither
-            force[:6] = constant[:6]
-            return force, 0.0, 0.0
+            # In calm air, the platform has only the constant load, that of the weight.
+            force = evidence.force(thrust=0.0, torque=0.0, balanced=np.zeros(6, bool))
+            constant_load, _, _ = evidence.model.T
+            force[:6] = constant_load[:6]
+            return _SteadyLoads(force, thrust=0.0, torque=0.0)
 
         balanced = self._balanced_components()
         thrust = self._mean_thrust(balanced)
         torque = self._mean_torque(thrust, balanced)
-        return loads.force(thrust, torque, balanced), thrust, torque
+        return _SteadyLoads(evidence.force(thrust, torque, balanced), thrust, torque)
 
     def _mean_thrust(self, balanced: np.ndarray) -> float:
         """Return the thrust [N] from the study, the outputs, the surge balance, or an estimate.
@@ -812,7 +819,7 @@ class LinearisedTurbine:
         loads = self._mean_loads
         separated = self._separation
         derivatives = self._derivatives
-        force, thrust, torque = self._mean_load
+        force, thrust, torque = self._steady_loads
         # `loads.model` and `loads.accelerations` have three columns: a constant part, and the parts
         # per unit thrust and per unit torque. These weights add them up.
         weights = [1.0, thrust, torque]
@@ -899,7 +906,7 @@ class LinearisedTurbine:
         derivatives = self._derivatives
         separated = self._separation
         total = self._total_resistance(derivatives.accelerations[:, :6])
-        force, _, _ = self._mean_load
+        force = self._steady_loads.force
         turbine = replace(self._unseparated, damping=self._damping, force=force)
         of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
         return (total - of_turbine) * np.outer(derivatives.free[:6], derivatives.free[:6])

@@ -23,7 +23,7 @@ from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.study.obstacles import why_no_operation
+from fowtio.study.operability import why_no_operation
 from fowtio.study.rating import Rating
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.blade_data import (
@@ -64,12 +64,7 @@ def with_turbine(
     gets a turbine of tabulated matrices, one with held speed and pitch, or a controlled one.
     """
     deck = modules if isinstance(modules, Deck) else None
-    if study.thrust_table:
-        model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
-    if study.rotor and study.rotor.path:
-        study.require_deck("a RotorTable")
-    model, notes = with_blade_data(model, study, deck, known, files)
-    model = with_tower_drag(model, study, deck)
+    model, notes = _with_aerodynamic_data(model, study, deck, known, files)
     controller, rotor_table = _controller(study, deck, modules.servodyn)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
     # With a controller or blade data, the files in wind are not tabulated, because a rotor model
@@ -89,15 +84,10 @@ def with_turbine(
     in_wind = [by_row[row] for row in of_rotor_model if row in by_row]
     tabulated = _tabulated(model, study, points[: len(points) - len(in_wind)])
 
-    # Unless the study lists the DOFs, the elastic DOFs of the rotor are taken from the deck.
-    # Without a deck, they are those of the linearisations, or else of the study's ElastoDyn file.
-    if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
-        model = _with_rotor_dofs(model, deck.elastodyn.dofs, deck.elastodyn.rotor_dofs)
-    elif deck is None and study.dofs is None:
-        if files:
-            model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, files, by_row)))
-        elif known.elastodyn and not tabulated:
-            model = _with_rotor_dofs(model, model.dofs, known.elastodyn.rotor_dofs)
+    if study.dofs is None and deck is None and files:
+        model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, files, by_row)))
+    elif not tabulated:
+        model = _with_elastodyn_dofs(model, study, deck, known)
     if replaced:
         notes += unused
         notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
@@ -134,18 +124,9 @@ def with_turbine(
             remainder=_remainder(model, in_wind, rotors),
         )
 
-    # A steady schedule becomes a controller if the study asks for one or frees the generator.
-    if study.rotor and isinstance(controller, RotorSchedule):
-        frees_generator = GENERATOR in model.dofs
-        model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
-        if study.parts.generic_controller:
-            controller, targets = generic_controller(model, controlled, study.rotor)
-            controller = with_generator(controller, modules.servodyn)
-            notes.append(targets)
-            if source := study.rotor.rating_source:
-                notes.append(str(Rating(study.rotor.rated_power, study.rotor.rated_speed, source)))
-        elif frees_generator:
-            controller = controlled.tuned(model, controller)
+    if isinstance(controller, RotorSchedule):
+        model, controller, tuning_notes = _scheduled(model, study, modules, controlled, controller)
+        notes += tuning_notes
     if isinstance(controller, RotorController):
         controller, actuator_notes = _with_actuator(controller, files[calm_count:])
         notes += actuator_notes
@@ -154,6 +135,55 @@ def with_turbine(
     notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
+
+
+def _with_aerodynamic_data(
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
+) -> tuple[Model, list[str | Alert]]:
+    """Return the model with its thrust table, blade data and tower drag, and notes on them."""
+    if study.thrust_table:
+        model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
+    if study.rotor and study.rotor.path:
+        study.require_deck("a RotorTable")
+    model, notes = with_blade_data(model, study, deck, known, files)
+    return with_tower_drag(model, study, deck), notes
+
+
+def _with_elastodyn_dofs(
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine
+) -> Model:
+    """Return the model with the rotor DOFs of ElastoDyn's file, unless the study lists the DOFs."""
+    if deck is not None and study.dofs in (None, ALL_DOFS):
+        return _with_rotor_dofs(model, deck.elastodyn.dofs, deck.elastodyn.rotor_dofs)
+    if deck is None and study.dofs is None and known.elastodyn:
+        return _with_rotor_dofs(model, model.dofs, known.elastodyn.rotor_dofs)
+    return model
+
+
+def _scheduled(
+    model: Model,
+    study: Study,
+    modules: Modules,
+    controlled: ControlledTurbine,
+    schedule: RotorSchedule,
+) -> tuple[Model, RotorController | RotorSchedule, list[str]]:
+    """Return the model, the control and the notes of a rotor with a steady schedule.
+
+    The schedule becomes a controller if the study asks for one or frees the generator.
+    """
+    rotor = study.rotor
+    if rotor is None:
+        return model, schedule, []
+    frees_generator = GENERATOR in model.dofs
+    model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
+    if not study.parts.generic_controller:
+        return model, controlled.tuned(model, schedule) if frees_generator else schedule, []
+
+    controller, targets = generic_controller(model, controlled, rotor)
+    notes = [targets]
+    if rotor.rating_source:
+        notes.append(str(Rating(rotor.rated_power, rotor.rated_speed, rotor.rating_source)))
+    return model, with_generator(controller, modules.servodyn), notes
 
 
 def _with_actuator(

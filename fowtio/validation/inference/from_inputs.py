@@ -31,7 +31,7 @@ from fowtio.validation.inference.conditions import (
     WindOfRecord,
 )
 from fowtio.validation.inference.from_turbsim import with_turbsim
-from fowtio.validation.reference.lacking import deck_switches
+from fowtio.validation.reference.missing_parts import deck_switches
 from model.environment.current import Current
 from model.environment.sea import SeaState, wave_spectrum
 from model.turbine.aero.aerodynamics import Parked

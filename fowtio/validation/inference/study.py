@@ -26,7 +26,7 @@ from fowtio.study import load_cases
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
 from fowtio.study.folder import is_old_copy
-from fowtio.study.obstacles import why_no_operation
+from fowtio.study.operability import why_no_operation
 from fowtio.study.references import REFERENCE_TABLES, Reference
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load

@@ -34,7 +34,7 @@ from fowtio.formats.series.record import (
     read_record,
 )
 from fowtio.study.references import Reference
-from fowtio.validation.reference.lacking import Lack, lacking_parts
+from fowtio.validation.reference.missing_parts import Lack, lacking_parts
 from model.catalogue import si_units
 from model.environment.sea import SeaState
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shlex
 import textwrap
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -108,3 +109,17 @@ def test_a_verdict_is_printed_whole_beyond_one_screen():
     table = Table(name="verdict", title="Verdict", columns=columns("Name"), rows=rows)
     assert to_text(Document(summary=[table])).count("criterion") < 45
     assert to_text(Document(summary=[replace(table, whole=True)])).count("criterion") == 60
+
+
+@pytest.mark.parametrize("name", commands())
+def test_no_list_of_options_is_long(cli, name):
+    sections = cli(name, "--help").out.split("\n\n")
+    assert max(section.count("\n  -") for section in sections) <= 13
+
+
+def test_the_manual_has_the_options_that_the_help_leaves_out():
+    manual = (Path(__file__).parents[3] / "docs/reference/design_criteria.md").read_text("utf-8")
+    options = [p for p in commands()["loads"].params if p.param_type_name == "option"]
+    hidden = [p.opts[0] for p in options if p.hidden]
+    assert len(options) - len(hidden) <= 20
+    assert [option for option in hidden if f"`{option}`" not in manual] == []

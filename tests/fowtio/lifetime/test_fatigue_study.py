@@ -16,10 +16,10 @@ from fowtio.errors import CheckError, ModelError
 from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
 from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.load_cases import site_settings
 from fowtio.lifetime.load_table import load_table
+from fowtio.lifetime.verdict.study import fatigue_study, tower_section
 from fowtio.results.checks import site_alerts
 from fowtio.study.building.model import build
 from fowtio.study.load_cases import Parked

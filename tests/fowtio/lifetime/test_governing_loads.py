@@ -9,13 +9,13 @@ import pytest
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED, WARNING, Alert
 from fowtio.lifetime.design_cases import site_load_cases
-from fowtio.lifetime.fatigue.bounds import SimulatedCase
-from fowtio.lifetime.fatigue.deficits import DEFICITS, OPENFAST, SIMULATE
-from fowtio.lifetime.fatigue.report import fatigue_document
-from fowtio.lifetime.fatigue.simulated import critical_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
+from fowtio.lifetime.verdict.bounds import SimulatedCase
+from fowtio.lifetime.verdict.deficits import DEFICITS, OPENFAST, SIMULATE
+from fowtio.lifetime.verdict.report import fatigue_document
+from fowtio.lifetime.verdict.simulated import critical_cases
 from fowtio.study.line_strength import LineSpecification
 from model.loads.fatigue import TubeSection
 from model.loads.resultants import COMPONENTS, OFFSET

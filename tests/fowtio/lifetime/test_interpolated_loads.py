@@ -8,12 +8,12 @@ import pytest
 
 import fowtio
 from fowtio.analysis.model import ModelOptions
-from fowtio.lifetime.fatigue.report import fatigue_document
-from fowtio.lifetime.gains import EDGES, HEADINGS, Gains, gains
 from fowtio.lifetime.interpolation import results, sampling
 from fowtio.lifetime.interpolation.population import table_population
 from fowtio.lifetime.interpolation.sampling import Measure, SolvedRows
+from fowtio.lifetime.response_to_seas import EDGES, HEADINGS, Gains, gains
 from fowtio.lifetime.streaming import Row
+from fowtio.lifetime.verdict.report import fatigue_document
 from model.environment.sea import jonswap_spectra, wave_spectrum
 from model.loads.statistics import moment_statistics
 

@@ -15,17 +15,17 @@ import fowtio
 from fowtio.alerts import Alert
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
-from fowtio.lifetime.fatigue.design_loads import design_loads
-from fowtio.lifetime.fatigue.governing import merged_alerts
-from fowtio.lifetime.fatigue.report import fatigue_document
+from fowtio.lifetime.extremes.design_loads import design_loads
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.study import fatigue_study
-from fowtio.lifetime.fatigue.tables import design_table
 from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea
 from fowtio.lifetime.load_table import Failure, load_table
 from fowtio.lifetime.moorings.settings import LineSpecification
+from fowtio.lifetime.verdict.governing import merged_alerts
+from fowtio.lifetime.verdict.report import fatigue_document
+from fowtio.lifetime.verdict.study import fatigue_study
+from fowtio.lifetime.verdict.tables import design_table
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain

@@ -15,9 +15,9 @@ from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import CaseError, ModelError
 from fowtio.events import event_case
 from fowtio.lifetime.design_cases import BinWidths, site_load_cases
-from fowtio.lifetime.fatigue.plan import coverage
-from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.sections import contemporaneous_loads
+from fowtio.lifetime.verdict.plan import coverage
+from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.results.inputs import input_files
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
 from fowtio.study.site import write_site

@@ -11,10 +11,10 @@ import fowtio
 from fowtio import FatigueSettings, LoadCase, SeaState
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.basis import extremes_doubt
-from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.settings import LineSpecification, read_line_strength
 from fowtio.lifetime.moorings.strength import line_strengths
+from fowtio.lifetime.verdict.report import fatigue_document
 from model.loads.fatigue import SECONDS_PER_YEAR
 from model.mooring.network import subsystem
 from tests.support import ROOT

@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.load_case import LoadCase
-from fowtio.lifetime.fatigue.design_loads import design_loads
+from fowtio.lifetime.extremes.design_loads import design_loads
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.load_table import LoadTable

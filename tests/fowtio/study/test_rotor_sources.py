@@ -11,7 +11,7 @@ import fowtio
 from fowtio.analysis.load_case_points import steady_case
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.edit import set_values
-from fowtio.lifetime.fatigue.verdicts import NO_BLADE_DATA, design_criteria
+from fowtio.lifetime.verdict.criteria import NO_BLADE_DATA, design_criteria
 from fowtio.results.checks import all_alerts
 from fowtio.results.tables import statistics_table
 from fowtio.study.from_deck import write_deck_study

@@ -109,7 +109,7 @@ def test_consistency_finds_what_is_wrong():
     lifted = replace(good, added_mass=good.added_mass + np.diag([0.3, 0, 0, 0, 0, 0]))
     assert np.isclose(radiation_consistency(lifted).infinite[0, 0], 2.3, atol=2e-3)
     assert radiation_consistency(lifted).misfit[0, 0] > 1
-    assert consistency_text(good).endswith("(surge); as usual")
+    assert consistency_text(good).endswith("(surge); that is within the usual 12 %")
     assert "(surge); up to 12 % is usual" in consistency_text(lifted)
 
 

@@ -15,7 +15,7 @@ from model.mooring.rope import StrainCurve, complex_stiffness
 from model.mooring.seabed import Bathymetry
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import line_profiles, mooring_state
-from model.sizing.damage import line_failures, power_cables
+from model.sizing.broken_line import line_failures, power_cables
 from tests.support.dynamic_lines import catenary, moorings, narrow_sea
 
 REST = np.zeros(6)

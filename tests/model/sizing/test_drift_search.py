@@ -11,7 +11,7 @@ from model.mooring.network import subsystem, usual_dynamics
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.seabed import Bathymetry
 from model.mooring.system import MooringSystem, mooring_state
-from model.sizing.damage import line_failures, seen_from
+from model.sizing.broken_line import line_failures, seen_from
 from model.sizing.families import ring
 from model.sizing.lines import LineType, spread_mooring
 

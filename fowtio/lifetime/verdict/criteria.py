@@ -15,18 +15,18 @@ from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import controlled_speeds, tower_margin
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
-from fowtio.lifetime.fatigue.advice import higher_deck, larger_by, thicker_line, thicker_walls
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
-from fowtio.lifetime.fatigue.bounds import AIR_GAP, LINE_TENSION, MOTIONS, TOWER_STRESS
-from fowtio.lifetime.fatigue.deficits import OPENFAST, LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
-from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.fatigue.stability import why_unchecked
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, is_steel_tube
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
 from fowtio.lifetime.sections import tower_resultants
+from fowtio.lifetime.verdict.advice import higher_deck, larger_by, thicker_line, thicker_walls
+from fowtio.lifetime.verdict.bounds import AIR_GAP, LINE_TENSION, MOTIONS, TOWER_STRESS
+from fowtio.lifetime.verdict.deficits import OPENFAST, LowerBounds
+from fowtio.lifetime.verdict.results import LifetimeLoads
+from fowtio.lifetime.verdict.stability import why_unchecked
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
 from fowtio.results.report.members import MemberCheck
@@ -649,5 +649,5 @@ def frequency_criterion(loads: LoadTable, required: float) -> Criterion:
     advice = f"Raise the tower's frequency above {stiff:.3f} Hz; it grows with the diameter."
     if margin.value < required <= at_highest.value:
         row = replace(row, doubt="part-load resonance")
-        advice += " If the controller avoids this speed, give --frequency-margin 0."
+        advice += " If the controller avoids this speed, set FrequencyMargin to 0."
     return _advised(row, lambda _: advice)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.lifetime.fatigue.design_loads import EXTRAPOLATION_FACTOR, DesignLoads, Extreme
+from fowtio.lifetime.extremes.design_loads import EXTRAPOLATION_FACTOR, DesignLoads, Extreme
 from fowtio.lifetime.load_cases import EXTRAPOLATED, for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors

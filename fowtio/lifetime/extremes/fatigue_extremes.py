@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.errors import ModelError
-from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.extreme_table import listed_extremes
+from fowtio.lifetime.extremes.design_loads import DesignLoads
+from fowtio.lifetime.extremes.extreme_table import listed_extremes
 from fowtio.lifetime.load_cases import NORMAL, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import section_channels

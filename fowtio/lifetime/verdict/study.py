@@ -16,27 +16,17 @@ from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.directions import repeated_cases
+from fowtio.lifetime.extremes.design_loads import design_loads
+from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases, with_loads_at_extremes
+from fowtio.lifetime.extremes.ultimate import ultimate_loads
 from fowtio.lifetime.fatigue.basis import basis_alerts
-from fowtio.lifetime.fatigue.bounds import SimulatedCase
-from fowtio.lifetime.fatigue.design_loads import design_loads
-from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases, with_loads_at_extremes
-from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.simulated import with_simulations
 from fowtio.lifetime.fatigue.tower import (
     TowerStation,
     base_station,
     has_stations,
     part_fatigue,
     tower_stations,
-)
-from fowtio.lifetime.fatigue.ultimate import ultimate_loads
-from fowtio.lifetime.fatigue.verdicts import (
-    Criterion,
-    design_criteria,
-    design_verdict,
-    verdict_table,
 )
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.hindcast.results import hindcast_loads
@@ -54,6 +44,16 @@ from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength, line_strengths, strength_alerts
 from fowtio.lifetime.streaming import Work
+from fowtio.lifetime.verdict.bounds import SimulatedCase
+from fowtio.lifetime.verdict.criteria import (
+    Criterion,
+    design_criteria,
+    design_verdict,
+    verdict_table,
+)
+from fowtio.lifetime.verdict.governing import assumption_alerts, lifetime_alerts, merged_notes
+from fowtio.lifetime.verdict.results import LifetimeLoads, LineFatigue
+from fowtio.lifetime.verdict.simulated import with_simulations
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
 from fowtio.results.checks import site_alerts
@@ -76,7 +76,7 @@ class FatigueStudy(LifetimeLoads):
     `loads` has the statistics of every load case, and `design` the lifetime DELs and extremes.
     `stations` has fatigue and stress along the tower, `lines` the fatigue of the mooring lines, and
     `moorings` their checks of strength.
-    `fowtio.lifetime.fatigue.results.LifetimeLoads` describes all attributes.
+    `fowtio.lifetime.verdict.results.LifetimeLoads` describes all attributes.
     """
 
     @property
@@ -175,8 +175,7 @@ def fatigue_study(
     settings = with_section(settings, model)
     source = source_of(model)
     if source:
-        limits = source.study.limits.given_limits | settings.given_limits
-        settings = replace(settings, **limits)
+        settings = settings.with_basis_of(source.study)
     model, additions = (model, ()) if settings.as_is else with_design_physics(model)
     model = with_design_channels(model, settings)
     if cases is None and site is None:

@@ -8,11 +8,11 @@ from itertools import compress
 
 import numpy as np
 
-from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_classes
 from fowtio.lifetime.fatigue.members import fatigue_life
-from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.hindcast.report import hindcast_drawing
 from fowtio.lifetime.moorings.report import watch_circle
+from fowtio.lifetime.verdict.by_wind_speed import WindStatistics, wind_classes
+from fowtio.lifetime.verdict.results import LifetimeLoads, LineFatigue
 from fowtio.report.chart import (
     BLUE,
     DASHED,

@@ -8,24 +8,12 @@ from pathlib import Path
 
 from fowtio.alerts import INFO, has_errors, notes_of
 from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.lifetime.fatigue import tables
+from fowtio.lifetime.extremes.design_loads import DesignLoads
+from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases
+from fowtio.lifetime.extremes.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.basis import listed_cases, total_hours, turbulence_summary
-from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
-from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases
-from fowtio.lifetime.fatigue.governing import governing_cases
 from fowtio.lifetime.fatigue.members import fatigue_life
-from fowtio.lifetime.fatigue.plan import (
-    DesignCaseStatus,
-    condition_columns,
-    coverage,
-    coverage_table,
-    scope_sentence,
-)
-from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.tower import TowerStation
-from fowtio.lifetime.fatigue.ultimate import UltimateLoads
-from fowtio.lifetime.fatigue.verdicts import Criterion, verdict_table
 from fowtio.lifetime.hindcast.report import hindcast_data, hindcast_tables
 from fowtio.lifetime.load_cases import (
     EXTRAPOLATED,
@@ -34,6 +22,18 @@ from fowtio.lifetime.load_cases import (
     load_case_label,
 )
 from fowtio.lifetime.moorings import report as moorings
+from fowtio.lifetime.verdict import tables
+from fowtio.lifetime.verdict.by_wind_speed import WindStatistics
+from fowtio.lifetime.verdict.criteria import Criterion, verdict_table
+from fowtio.lifetime.verdict.governing import governing_cases
+from fowtio.lifetime.verdict.plan import (
+    DesignCaseStatus,
+    condition_columns,
+    coverage,
+    coverage_table,
+    scope_sentence,
+)
+from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS
@@ -182,7 +182,7 @@ def _assumptions(study: FatigueStudy) -> list[str]:
 
 
 def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
-    from fowtio.lifetime.fatigue.figures import drawings  # loads matplotlib
+    from fowtio.lifetime.verdict.figures import drawings  # loads matplotlib
 
     yield from drawings(study)
     if (hull := study.loads.model.hull) and study.members:

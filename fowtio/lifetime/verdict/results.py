@@ -11,18 +11,13 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.directions import further_headings, has_waves_from
+from fowtio.lifetime.extremes.design_loads import DesignLoads
+from fowtio.lifetime.extremes.extreme_table import SectionExtreme, section_extremes
+from fowtio.lifetime.extremes.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
-from fowtio.lifetime.fatigue.bounds import SimulatedCase, at_worst, utilisations
-from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_statistics
-from fowtio.lifetime.fatigue.deficits import LowerBounds, lower_bounds
-from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.extreme_table import SectionExtreme, section_extremes
 from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, largest_simulated
-from fowtio.lifetime.fatigue.stability import floater_stability
 from fowtio.lifetime.fatigue.tower import TowerStation
-from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
@@ -30,6 +25,11 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.sections import section_channels
+from fowtio.lifetime.verdict.bounds import SimulatedCase, at_worst, utilisations
+from fowtio.lifetime.verdict.by_wind_speed import WindStatistics, wind_statistics
+from fowtio.lifetime.verdict.deficits import LowerBounds, lower_bounds
+from fowtio.lifetime.verdict.simulated import SimulatedExtreme, largest_simulated
+from fowtio.lifetime.verdict.stability import floater_stability
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.site import Site
 from model.conventions import even_angles

@@ -9,7 +9,6 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.lifetime.fatigue.deficits import DEFICITS, Deficit
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import stress_utilisations
 from fowtio.lifetime.load_cases import for_extremes
@@ -17,6 +16,7 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.sections import tower_resultants
+from fowtio.lifetime.verdict.deficits import DEFICITS, Deficit
 from model.catalogue import Location, definition
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT, components
 from model.loads.statistics import Statistics

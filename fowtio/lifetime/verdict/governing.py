@@ -20,7 +20,7 @@ from fowtio.alerts import (
 )
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import listed_cases
-from fowtio.lifetime.fatigue.results import LifetimeLoads
+from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.report.quantities import LOAD_UNITS
 
 _FACTORS = (

@@ -16,13 +16,13 @@ from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.simulation import simulated_extremes
 from fowtio.errors import FowtioError, ModelError
-from fowtio.lifetime.fatigue.bounds import SimulatedCase, at_worst, utilisations, widened
-from fowtio.lifetime.fatigue.deficits import DEFICITS, FAILED_SIMULATION, warned
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import for_extremes, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.streaming import Work, solve_rows
+from fowtio.lifetime.verdict.bounds import SimulatedCase, at_worst, utilisations, widened
+from fowtio.lifetime.verdict.deficits import DEFICITS, FAILED_SIMULATION, warned
 from fowtio.progress import RESULT, log
 from model.dynamics.settings import Settings
 

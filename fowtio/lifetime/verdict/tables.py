@@ -10,20 +10,20 @@ import numpy as np
 
 from fowtio.alerts import Alert
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.lifetime.extremes.design_loads import DesignLoads
+from fowtio.lifetime.extremes.extreme_table import SectionExtreme
+from fowtio.lifetime.extremes.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.basis import listed_cases, total_hours, turbulence_summary
-from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
-from fowtio.lifetime.fatigue.deficits import LowerBounds
-from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.extreme_table import SectionExtreme
 from fowtio.lifetime.fatigue.members import fatigue_life, two_digits
-from fowtio.lifetime.fatigue.plan import condition_columns
-from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import EXTRAPOLATED, NORMAL, conditions_label
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import worst_by_line
 from fowtio.lifetime.moorings.report import factor_rows
+from fowtio.lifetime.verdict.by_wind_speed import WindStatistics
+from fowtio.lifetime.verdict.deficits import LowerBounds
+from fowtio.lifetime.verdict.plan import condition_columns
+from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.report.quantities import (
     DEL_NOTE,
     LOAD_UNITS,

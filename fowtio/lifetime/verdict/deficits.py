@@ -14,7 +14,7 @@ import numpy as np
 from fowtio.alerts import WARNING
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.design_physics import FIRST_TOWER_MODES, has_slow_drift, locked

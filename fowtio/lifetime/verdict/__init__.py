@@ -1,0 +1,1 @@
+"""The design verdict of `fowtio loads`: its analysis, criteria and report."""
