@@ -28,8 +28,8 @@ from fowtio.formats.timeseries import TimeSeries as TimeSeries
 from fowtio.lifetime.contours.study import ContourStudy as ContourStudy
 from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.fatigue.settings import FatigueSettings as FatigueSettings
-from fowtio.lifetime.fatigue.study import FatigueStudy as FatigueStudy
-from fowtio.lifetime.fatigue.study import fatigue_study as fatigue_study
+from fowtio.lifetime.verdict.study import FatigueStudy as FatigueStudy
+from fowtio.lifetime.verdict.study import fatigue_study as fatigue_study
 from fowtio.openfast.linearisation.linearise import Linearisations as Linearisations
 from fowtio.openfast.linearisation.linearise import linearise as linearise
 from fowtio.openfast.linearisation.mbc import MbcResult as MbcResult

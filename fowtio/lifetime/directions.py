@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import combinations
 
 import numpy as np
 
@@ -43,6 +44,27 @@ def further_headings(model: Model, site: Site | None, cases: Sequence[LoadCase])
         if not any(_are_equivalent(model, heading, known) for known in headings):
             headings.append(heading)
     return headings[1:]
+
+
+def equivalent_lines(model: Model, site: Site | None, cases: Sequence[LoadCase]) -> np.ndarray:
+    """Return which lines (lines, lines) have the same extremes in the headings that are not solved.
+
+    A symmetry that spares one of the `further_headings` also exchanges lines. Without such
+    headings, each line is equivalent only to itself.
+    """
+    mooring = model.mooring
+    assert mooring is not None
+    equivalent = np.eye(len(mooring.length), dtype=bool)
+    if not further_headings(model, site, [case for case in cases if not case.wind_heading]):
+        return equivalent
+    ends = mooring.position[[mooring.end_a, mooring.end_b]]  # (2, lines, 3)
+    plan = ends[..., :2] @ [1, 1j]
+    sizes = np.vstack([np.abs(plan), ends[..., 2], mooring.length, mooring.mass_per_length]).T
+    headings = np.angle(plan.sum(axis=0))
+    for one, other in combinations(range(len(sizes)), 2):
+        is_alike = np.allclose(sizes[one], sizes[other], rtol=_SAME_PLACE, atol=0.01)
+        equivalent[one, other] = is_alike and _are_equivalent(model, *headings[[one, other]])
+    return equivalent | equivalent.T
 
 
 def has_waves_from(model: Model, heading: float) -> bool:

@@ -35,7 +35,6 @@ SCRIPTS = {
 }
 NUMBER = r"[-+−]?\d[\d,]*\.?\d*(?:e[-+]\d+)?"
 OC4 = "validation/oc4_deepcwind"
-PEAKS = "validation/sites/rao_peaks.opt"
 
 
 @dataclass(frozen=True)
@@ -90,14 +89,6 @@ def drop_rows(file: str, *names: str) -> None:
 def set_inputs(file: str, **values: object) -> None:
     texts = {name: str(value) for name, value in values.items()}
     Path(file).write_text(set_values(Path(file).read_text("utf-8"), texts), "utf-8")
-
-
-def small_optimisation() -> None:
-    """Leave one stage, with a small population among 27 hulls."""
-    drop_rows(PEAKS, r"(heave|pitch)3v?", r"\w+5(op)?")
-    substitute(PEAKS, r" 200 +5 ", " 8 2 ")
-    for variable, spacing in {"diameter": 3.0, "radius": 7.5, "draft": 6.0}.items():
-        substitute(PEAKS, rf"^(hull +{variable} .*) 0\.5 ", rf"\1 {spacing} ")
 
 
 def small_database() -> None:
@@ -310,11 +301,6 @@ SHORT_FORMS = [
         "PtfmPitch # # ... white_noise TwrBsMyt # #",
         prepare=lambda: drop_rows(f"{OC4}/oc4.fowt", "operating", "storm"),
     ),
-    ShortForm(
-        f"published_designs {PEAKS} out",
-        "published and recomputed ... surge3v # # #",
-        prepare=small_optimisation,
-    ),
     ShortForm("quick_coefficients", "iti_barge/hull.toml #, #, #"),
     ShortForm(
         "raft_farm {shared}", "tension # RAFT # # %", reference="reference/external/shared_lines"
@@ -336,13 +322,16 @@ SHORT_FORMS = [
         writes=["validation/shallow_water/semi_5mw/record.nc"],
         openfast=True,
     ),
-    ShortForm("source_results surge", "200 m # # # #", {"DEPTHS": [200.0]}),
     ShortForm(
-        "source_results tower", "table31 # # # # #", {"MOMENTS": "{'table31': MOMENTS['table31']}"}
+        "source_results designs",
+        "tuscany cost −44.7 # ... tuscany third # #",
+        {"SITES": ["tuscany"]},
+        writes=["docs/figures/thesis_designs.png"],
     ),
-    ShortForm("source_results damping", "tower_fa1 (%) # # #"),
-    ShortForm("source_results designs", "upscaled # # # # #"),
-    ShortForm("source_results offset", "semisubmersible: surge # m, pitch # deg"),
+    ShortForm("source_results frequencies simulations", "OC4 pitch # # ... operating RAO # #"),
+    ShortForm("source_results peaks", "in a regular wave # # # # ... upscaled # # # #"),
+    ShortForm("source_results contours fatigue anchors", "sardinia 50 25 # # ... fowtio # # # #"),
+    ShortForm("source_results damping offset", "tower_fa1 # # # ... OC4 # #"),
     ShortForm(
         "source_results pictures", writes=["docs/figures/inputs.png", "docs/figures/added_mass.png"]
     ),

@@ -30,6 +30,7 @@ from fowtio.report.chart import (
     INK,
     ORANGE,
     SOLID,
+    Axis,
     Chart,
     Curve,
     frequency_axis,
@@ -203,7 +204,7 @@ def _cost_against_moment(by_site: dict[str, pd.DataFrame]) -> Chart:
                 (STEADY_WIND, SAME_OPTIONS, "fowtio in steady wind", GREEN, "diamond"),
             )
         ]
-        x = "Mean plus σ of the tower-base moment [MN m]"
+        x = Axis(low=190.0, high=260.0, label="Mean plus σ of the tower-base moment [MN m]")
         panels.append(single_panel(f"{site.title()}: cost [M€]", curves, x, width=HALF, height=220))
     return Chart(panels=panels)
 
@@ -341,7 +342,7 @@ def fatigue() -> None:
         " it only in Figures 102 and 124.",
         rows,
         ["site"],
-        decimals=0,
+        decimals=1,
     )
 
 

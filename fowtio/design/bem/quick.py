@@ -22,13 +22,14 @@ from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.hydro.radiation import added_mass_of_damping, zero_added_mass_of_damping
 from model.hydro.strip.inertia import in_ideal_flow, inertia_elements
 from model.hydro.strip.members import Members
-from model.sizing.hull import Hull
+from model.sizing.hull import Hull, Member
 from model.sizing.joined_hull import JoinedHull
 
 OMEGA = np.concatenate([np.arange(2, 21) * 0.025, 0.5 + np.arange(1, 51) * 0.05])  # rad/s
 HEADING = np.radians(np.arange(0.0, 181.0, 10.0))
 _PANELS, _UNION_PANELS = 200, 550  # of the coarse mesh at most
 _AROUND = 12  # panels on a circle of the coarse mesh
+_THINNEST_PLATE = 1 / 60  # of its width
 
 
 def quick_coefficients(
@@ -139,9 +140,28 @@ def slender_elements(hull: Hull, density: float) -> InertiaElements | None:
 
 def _meshes(hull: Hull, omega: float = 1.0) -> list[HullMesh]:
     """Return a coarse and a fine mesh of a hull without its slender members."""
-    mesh = partial(panel_mesh, hull, around=_AROUND, braces=False, omega=omega)
+    meshed = replace(hull, members=tuple(map(_meshable, hull.members)))
+    mesh = partial(panel_mesh, meshed, around=_AROUND, braces=False, omega=omega)
     # The mesh of a union has pontoons too, and is too slow to start from the finest size.
     size, most = (1.0, _PANELS) if hull.family else (np.cbrt(hull.volume) / 10, _UNION_PANELS)
     while len(whole(mesh(size=size))) > most and size < 10 * np.cbrt(hull.volume):
         size *= 1.25
     return [mesh(size=size, refine=k) for k in (1, 2)]
+
+
+def _meshable(member: Member) -> Member:
+    """Return a submerged plate with at least the thickness that the panels resolve.
+
+    Its added mass hardly depends on the thickness. The flow between the panels of its two faces
+    cannot be solved if they are much closer together than they are wide.
+    """
+    start_size, end_size = member.size
+    extents = np.append(start_size, member.length)  # along the axes of its `frame`
+    thinnest, width, _ = np.sort(extents)
+    growth = _THINNEST_PLATE * width - thinnest
+    is_submerged = max(member.start[2], member.end[2]) < -growth
+    if growth <= 0 or not is_submerged or (start_size != end_size).any():
+        return member
+    *across, along = growth * (extents == thinnest)
+    lower_end = member.start - along * member.frame[2]
+    return replace(member.resized(member.size + across), start=lower_end)

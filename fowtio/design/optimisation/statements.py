@@ -21,8 +21,9 @@ from fowtio.design.optimisation.tables import (
 from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, TOWER_FIT, level_of, split_name
 
 OF_THESIS = (
-    "These searches have the model and the constraints of the source thesis, and not the design"
-    " criteria. The verdicts are those of fowtio loads --as-is in the same load cases."
+    "These searches have the constraints of the source thesis, and not the design criteria. Drag,"
+    " turbulence and tower loads are modelled as elsewhere in fowtio, and not as in the thesis. The"
+    " verdicts are those of fowtio loads --as-is in the same load cases."
 )
 SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as slight
 

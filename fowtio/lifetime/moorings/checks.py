@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -109,6 +109,8 @@ class MooringChecks:
         Of the intact moorings, by the load cases with a safety factor.
     broken : tuple of BrokenLine
         Empty unless the settings ask for them.
+    equivalent : (lines, lines) bool array, optional
+        The lines that share their extremes, because a symmetry stands for further directions.
     """
 
     system: MooringSystem
@@ -116,14 +118,24 @@ class MooringChecks:
     strengths: tuple[LineStrength, ...]
     extremes: Mapping[LoadCase, MooringExtremes]
     broken: tuple[BrokenLine, ...] = ()
+    equivalent: np.ndarray | None = None
 
     __repr__ = brief_repr
 
     @cached_property
     def intact(self) -> tuple[LineLoad, ...]:
-        """Every line in every load case."""
+        """Every line in every load case, and then with the loads of its `equivalent` lines."""
         lines = np.arange(len(self.system.line_names))
-        return tuple(self._line_loads(INTACT, lines, self.extremes))
+        solved = tuple(self._line_loads(INTACT, lines, self.extremes))
+        if self.equivalent is None:
+            return solved
+        images = (
+            replace(load, line=line, capacity=self.settings.capacity_factor * line.breaking_load)
+            for load in solved
+            for line in self.strengths
+            if line is not load.line and self.equivalent[line.index, load.line.index]
+        )
+        return (*solved, *images)
 
     @cached_property
     def damaged(self) -> tuple[LineLoad, ...]:

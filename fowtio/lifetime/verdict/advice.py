@@ -50,8 +50,9 @@ def thicker_line(line: LineStrength, area_factor: float) -> str:
         )
     return (
         f"Increase the diameter of line {line.name} from {1e3 * line.diameter:.0f} to at least"
-        f" {ceil(1e3 * diameter)} mm, in its file and in a table of its strength. A heavier line"
-        " attracts more load."
+        f" {ceil(1e3 * diameter)} mm, and that of the lines like it: as line_diameter of a hull"
+        " file, or else in the mooring file and in the table of strengths. A heavier line attracts"
+        " more load."
     )
 
 

@@ -15,7 +15,7 @@ from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
 from fowtio.lifetime.design_cases import site_load_cases
-from fowtio.lifetime.directions import repeated_cases
+from fowtio.lifetime.directions import equivalent_lines, repeated_cases
 from fowtio.lifetime.extremes.design_loads import design_loads
 from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases, with_loads_at_extremes
 from fowtio.lifetime.extremes.ultimate import ultimate_loads
@@ -259,7 +259,7 @@ def _assessed(
         stations=stations,
         strengths=strengths,
         lines=tuple(_line_fatigue(loads, strengths, settings)),
-        moorings=_mooring_checks(loads, strengths, settings, ropes),
+        moorings=_mooring_checks(loads, site, strengths, settings, ropes),
         ultimate=ultimate,
         site_alerts=(tube,) if has_stations(loads.model) else (),
         notes=merged_notes(loads.alerts),
@@ -432,6 +432,7 @@ def _line_fatigue(
 
 def _mooring_checks(
     loads: LoadTable,
+    site: Site | None,
     strengths: tuple[LineStrength, ...],
     settings: FatigueSettings,
     ropes: Sequence[int],
@@ -448,7 +449,11 @@ def _mooring_checks(
             raise ModelError("--broken-lines needs moorings, and a load case with Safety above 0")
         return None
     checks = MooringChecks(
-        system=loads.model.mooring, settings=settings, strengths=strengths, extremes=extremes
+        system=loads.model.mooring,
+        settings=settings,
+        strengths=strengths,
+        extremes=extremes,
+        equivalent=equivalent_lines(loads.model, site, loads.all_cases),
     )
     if settings.broken_lines == "none":
         return checks

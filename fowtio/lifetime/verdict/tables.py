@@ -157,9 +157,15 @@ def line_table(study: LifetimeLoads) -> Table:
         cells["Fatigue life [years]"] = [two_digits(lives.get(line)) for line in lines]
     note = (
         "MBL: minimum breaking load. Assumed values follow from mass, volume and stiffness in the "
-        "mooring file, for a new line without corrosion or wear. Power cables are not checked, nor "
-        "is the holding capacity of anchors; drag-embedment anchors do not resist uplift."
+        "mooring file. Corrosion counts only where the source states it; fatigue has half of it. "
+        "Power cables are not checked, nor is the holding capacity of anchors; drag-embedment "
+        "anchors do not resist uplift."
     )
+    if study.site is not None and study.site.directions == Site.directions:
+        note += (
+            " The site has no directions. Lines that are equivalent by symmetry therefore share"
+            " their largest tension, and all fatigue acts along +x."
+        )
     return table_of("lines", "Mooring lines", cells, note)
 
 

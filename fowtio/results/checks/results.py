@@ -243,7 +243,7 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "air_gap", "Raise the tower base, or leave the load case out.")
+@check("loads", "air_gap", "Raise the tower base, or check this sea with a nonlinear model.")
 def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report wave crests that reach the tower base, and troughs that expose the keel.
 

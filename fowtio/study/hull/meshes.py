@@ -26,6 +26,7 @@ from fowtio.study.hull.panels import (
 from fowtio.study.hull.union_mesh import union_mesh
 from model.sizing.hull import Hull
 
+_THIN_PLATE = 0.05  # thickness over diameter
 SUNK_DECK = 0.05  # m
 
 SIXTH = (2 * np.pi / 3, np.pi)
@@ -99,6 +100,9 @@ def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float
     for member in sorted(stack, key=lambda m: -m.start[2]):
         lower, upper = member.diameters
         corners += [(upper / 2, member.end[2]), (lower / 2, member.start[2])]
+    (rim, top), (_, keel) = corners[-2:]
+    if len(corners) > 2 and corners[-3][0] < rim and top - keel < _THIN_PLATE * 2 * rim:
+        corners.append((corners[-3][0], keel))  # so that both faces have the same panels
     # The bottom closes the profile at the axis; corners that members share are listed once.
     return list(dict.fromkeys([*corners, (0.0, corners[-1][1])]))
 

@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio import FatigueSettings, LoadCase, SeaState
-from fowtio.lifetime.directions import further_headings
+from fowtio.lifetime.directions import equivalent_lines, further_headings
 from fowtio.study.site import load_site
 from tests.support.models import shared_model
 
@@ -38,6 +38,14 @@ def test_a_longer_line_leaves_only_the_symmetry_of_its_own_plane(model):
     assert degrees(with_lines(model, length=model.mooring.length + 20 * upwind)) == [60, 120, 180]
 
 
+def test_only_lines_that_a_symmetry_exchanges_are_equivalent(model):
+    upwind = model.mooring.position[model.mooring.end_a, 0] < -500
+    longer = with_lines(model, length=model.mooring.length + 20 * upwind)
+    assert equivalent_lines(model, SITE, [RATED]).all()
+    assert np.array_equal(equivalent_lines(longer, SITE, [RATED]), upwind[:, None] == upwind)
+    assert np.array_equal(equivalent_lines(model, None, [RATED]), np.eye(3))
+
+
 def test_moorings_that_are_turned_against_the_hull_keep_only_the_rotations(model):
     x, y, z = model.mooring.position.T
     plan = (x + 1j * y) * np.exp(1j * np.radians(20))
@@ -64,6 +72,8 @@ def test_the_verdict_has_the_largest_offset_of_all_directions(model):
     assert study.criteria["Offset"].case.name == "rated-60deg"
     for name in ("Offset", "Line tension"):  # the torque of the rotor disturbs the symmetry
         assert study.criteria[name].value == pytest.approx(expected[name].value, rel=0.01)
+    anchors = [anchor.tension for anchor in study.moorings.anchors]
+    assert anchors == 3 * [max(anchors)]
 
 
 def test_an_oblong_hull_keeps_only_its_own_planes_of_symmetry(model):

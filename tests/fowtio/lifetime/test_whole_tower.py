@@ -1,5 +1,6 @@
 """Fatigue and stress at every station of the tower, and the cycles that a designer takes away."""
 
+import json
 from dataclasses import replace
 
 import fatpack
@@ -9,7 +10,9 @@ import pytest
 
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED
+from fowtio.errors import CaseError
 from fowtio.lifetime.fatigue.tower import tower_stations
+from fowtio.study.study_file import DESIGN_BASIS
 from model.loads.fatigue import TubeSection, stress_moments
 from model.loads.markov import markov_matrix
 from model.loads.periodic import Harmonics
@@ -178,6 +181,44 @@ def test_a_markov_matrix_is_that_of_a_rainflow_count(weight):
     corrected = matrix.ranges[:, None] / (1 - matrix.means / strength)
     ratio = (matrix.cycles * corrected**10).sum() / ((ranges / (1 - means / strength)) ** 10).sum()
     assert ratio**0.1 == pytest.approx(1, abs=0.05)
+
+
+def study_with(basis, oc4_folder, tmp_path):
+    path = tmp_path / "basis.fowt"
+    deck = (oc4_folder / "input" / "oc4.fst").as_posix()
+    path.write_text(f'--- FOWTIO STUDY FILE ---\nBasis\n"{deck}" Deck\n{basis}\n', encoding="utf-8")
+    return path
+
+
+def test_the_design_basis_of_a_study_replaces_only_defaults(oc4_folder, tmp_path):
+    basis = '30 Life\n"e" Detail\n300 TowerStrength\n"1.5 2.2" ULSFactors\n8 FrequencyMargin'
+    study = fowtio.load(study_with(basis, oc4_folder, tmp_path))
+    found = fowtio.FatigueSettings(years=20.0).with_basis_of(study)
+    assert (found.years, found.detail, found.uls_factors) == (20.0, "E", (1.5, 2.2))
+    assert (found.tower_strength, found.frequency_margin) == pytest.approx((3e8, 0.08))
+
+
+@pytest.mark.parametrize("line", ['"1.5" ULSFactors', "3e8 TowerStrength", '"X" Detail', "0 Life"])
+def test_a_wrong_design_basis_is_refused_with_its_line(oc4_folder, tmp_path, line):
+    with pytest.raises(CaseError, match=f"line 4.*{line.split()[-1]}"):
+        fowtio.load(study_with(line, oc4_folder, tmp_path))
+
+
+def test_the_manual_states_the_defaults_of_the_design_basis():
+    for value in DESIGN_BASIS:
+        default = getattr(fowtio.FatigueSettings, value.key)
+        if default is not None and value.name != "MemberStrength":  # that is given as a quotient
+            assert value.kind.read(value.help.partition("DEFAULT: ")[2], None) == default
+
+
+@pytest.mark.extended
+def test_an_option_replaces_the_design_basis_even_by_a_default(cli, oc4_folder, tmp_path):
+    study = study_with("30 Life\n10 TowerDFF\n7 MooringDFF", oc4_folder, tmp_path)
+    table = tmp_path / "cases.csv"
+    table.write_text("WindSpeed,Hs,Tp,Safety\n0,6,11,1.35\n")
+    options = "--cases", table, "--design-factor", "3", "--as-is", "--no-figures", "--json"
+    found = json.loads(cli("loads", study, *options, "-o", tmp_path / "out").out)
+    assert (found["design_factor"], found["mooring_factor"]) == (3, 7)
 
 
 @pytest.mark.extended

@@ -9,7 +9,7 @@ import pytest
 
 import fowtio
 from fowtio.results.explorer import variations
-from fowtio.results.explorer.page import write_explorer
+from fowtio.results.explorer.page import _opening_case, write_explorer
 from tests.support.browser import FITS, looked_at, needs_chromium
 from tests.support.explorer_page import Page
 
@@ -125,3 +125,12 @@ def test_the_page_in_a_browser(page, tmp_path):
         assert found["surge"] == pytest.approx(expected, rel=5e-3)  # three digits
         assert found["drawn"]
         assert found["curves"] == 2
+
+
+def test_the_page_opens_on_a_load_case_with_variations(oc4):
+    noise, storm = oc4.named_case("white_noise"), oc4.named_case("storm")
+    cases = [noise, *(replace(storm, name=str(k)) for k in range(8))]
+    groups = variations.slider_stops(oc4.model, cases, brief=False)
+    opening = groups[_opening_case(groups)]
+    assert {"height", "period"} <= {key for position in opening.values() for key in position}
+    assert len(opening) > 1

@@ -18,6 +18,7 @@ from fowtio.study.hull.file import read_hull
 from fowtio.study.hull.meshes import panel_mesh
 from fowtio.study.hull.panels import mesh_hydrostatics
 from model.conventions import move_matrix
+from model.sizing.families import semisubmersible
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.members import Compartment, MemberLayout
 
@@ -136,6 +137,21 @@ def test_a_thin_heave_plate_has_the_added_mass_of_a_disc():
     hydro = quick_coefficients(hull, depth=500.0, density=1000.0, gravity=9.81)
     assert hydro.added_mass_infinite[2, 2] == pytest.approx(8 / 3 * 1e3 * 10**3, rel=0.03)
     assert [m.axial_drag for m in hull.exposed_members] == [9.6, 0.0]
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("of_members", [True, False])
+def test_a_sheet_below_a_wide_column_keeps_its_added_mass(of_members):
+    """Capytaine gives one such column 4073 t, by its direct method with 2280 panels. A tenth allows
+    for the coarse meshes and, in the family, for the other members.
+    """
+    if of_members:
+        sheet = member("plate", (0, 0, -40), (0, 0, -39.96), 24)
+        hull, count = hull_of(sheet, member("column", (0, 0, -40), (0, 0, 5), 10)), 1
+    else:
+        hull, count = semisubmersible(10, 60, 40, plate_ratio=2.4, plate_height=0.04), 3
+    hydro = quick_coefficients(hull, depth=500.0, density=1025.0, gravity=9.81)
+    assert hydro.added_mass_infinite[2, 2] == pytest.approx(count * 4073e3, rel=0.1)
 
 
 @pytest.mark.parametrize(

@@ -24,6 +24,7 @@ from model.environment.metocean.joint_distribution import variable_to_normal
 from model.sizing.quantities import Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
 from tests.support import ROOT
+from validation.scripts import source_results
 
 pytestmark = pytest.mark.extended
 
@@ -418,6 +419,15 @@ def test_published_designs_of_both_sites():
         assert found.values[:, 0] == pytest.approx(pitch, rel=0.04)
         assert found.values[:, 1] == pytest.approx(cost, rel=0.04)
         assert static == pytest.approx(surge, rel=0.03 if name == "tuscany" else 0.09)
+
+
+@pytest.mark.slow
+def test_the_trade_off_of_the_thesis():
+    """Tables 31 and 32. The costs have fitted walls, and the thesis's turbulence is not known."""
+    change = source_results.trade_off(source_results.published_designs("tuscany"))
+    assert change["cost", "thesis"] == pytest.approx(-44.7, abs=0.05)
+    assert change["cost", "fowtio"] == pytest.approx(-44.7, abs=1.5)
+    assert change["moment", "fowtio"] == pytest.approx(12.9, abs=2.5)
 
 
 def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):

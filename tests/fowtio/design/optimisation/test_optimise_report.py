@@ -20,10 +20,10 @@ from fowtio.design.optimisation.statements import assumptions, sensitivity_state
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
-from fowtio.study.optimisation import FrequencyBand, Published, load_optimisation
+from fowtio.study.optimisation import FrequencyBand, load_optimisation
 from model.sizing.quantities import QUANTITIES, Constraint, split_name
 from model.sizing.space import DIMENSIONS, DesignVariable
-from validation.scripts import published_designs
+from validation.tools.published import completed
 
 pytestmark = pytest.mark.extended
 
@@ -204,31 +204,6 @@ def test_two_bounds_on_one_quantity_are_counted_apart(result):
     assert counted[f"breaks {tables.bound(tight)}"] == 2
 
 
-@pytest.mark.slow
-def test_published_designs_are_recomputed(result):
-    designs = published_designs.recomputed(result)
-    assert len(designs) == 9
-    cost = designs["cost"].droplevel(0)
-    row = published_designs.comparison(result, designs).loc["pareto", "1", "cost"]
-    assert (row["here"], row["printed"]) == (cost["1"], 4.660)
-    # rounding alone
-    assert row["difference [%]"] == pytest.approx(100 * (cost["1"] / 4.660 - 1), rel=1e-9)
-    assert row["ratio here"] == pytest.approx(cost["1"] / cost["first"], rel=1e-12)
-    # table 32 of the source thesis prints 0.553 for this design: three digits of 4.660 / 8.420
-    assert row["ratio printed"] == pytest.approx(0.553, abs=6e-4)
-    # The search evaluates the design of the third stage by the same computation.
-    third = result.stages["fatigue"].archive.evaluate(result.study.published[-1].design[None])
-    assert cost.iloc[-1] == pytest.approx(third.values[0, third.names.index("cost")], rel=1e-12)
-
-
-@pytest.mark.slow
-def test_published_designs_are_printed_beside_the_optima(result, monkeypatch, capsys):
-    monkeypatch.setattr(published_designs, "optimise_study", lambda study, folder: result)
-    published_designs.main("tuscany", "results")
-    printed = capsys.readouterr().out
-    assert all(f"Stage {name}, published" in printed for name in result.stages)
-
-
 def test_sensitivity_moves_one_variable_alone(result, findings):
     stage = result.stages["ultimate"]
     for s in findings.sensitivities["ultimate"]:
@@ -350,23 +325,16 @@ def test_a_published_design_is_completed_by_the_space(grid_result):
     """What a publication leaves open is what the space holds: the reference's anchor radius, lines
     of the reference's surge stiffness.
     """
-    study = small()
-    printed = Published(
-        name="p",
-        stage="only",
-        design=np.array([15.0, 43.0, 24.0, np.nan, np.nan]),
-        values={"pitch_peak:rated": 2.0, "mooring_stiffness": 1.0},
-    )
-    with_published = replace(grid_result, study=replace(study, published=(printed,)))
-    design = published_designs.recomputed(with_published).iloc[0]
-    assert design["anchor_radius"] == grid_result.reference.dimensions["anchor_radius"]
+    (dimensions,) = completed(grid_result.stages["only"].space, [15.0, 43.0, 24.0, np.nan, np.nan])
+    design = grid_result.model.design(dimensions)
+    assert design.dimensions["anchor_radius"] == grid_result.reference.dimensions["anchor_radius"]
     only = grid_result.stages["only"].archive
     row = np.flatnonzero(np.all(only.designs[:, :3] == [15.0, 43.0, 24.0], axis=1))[0]
-    assert design["pitch_peak:rated"] == pytest.approx(
+    assert design.value("pitch_peak:rated") == pytest.approx(
         only.value("pitch_peak:rated", row), rel=1e-6
     )  # what rounding in the single-precision iterations of drag leaves; the documentation says so
     # bisected to a micrometre of some 830 m of line
-    assert design["mooring_stiffness"] == pytest.approx(
+    assert design.value("mooring_stiffness") == pytest.approx(
         grid_result.reference.floater.at_rest.stiffness[0, 0] * 1e-3, rel=1e-5
     )
 
