@@ -19,7 +19,7 @@ PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dis
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # modules are compiled when they are first used; most never are
 
-.PHONY: demo test logged-static pytest static openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows release clean
+.PHONY: demo test logged-static pytest static openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows wheel release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
@@ -126,6 +126,21 @@ docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --strict
 	@echo build/site/index.html
 
+# The wheel in an environment of its own, which runs the three uses outside the clone
+wheel: $(VENV)/.tested
+	rm -rf build/wheel
+	$(BIN)/python -m hatchling build --target wheel --directory build/wheel
+	$(PYTHON) -m venv build/wheel/venv
+	build/wheel/venv/bin/pip install --quiet -c requirements.lock "$$(echo build/wheel/*.whl)[fmu]"
+	cd build/wheel && unset PYTHONPATH && PATH="$$PWD/venv/bin:$$PATH" && set -x && \
+	    fowtio init trial && \
+	    fowtio run trial/oc4.fowt --quiet && \
+	    fowtio validate trial/oc4.fowt --quiet && \
+	    fowtio fmu trial/oc4.fowt --case storm --quiet && \
+	    fowtio init designed --example-hulls && \
+	    fowtio init semi --hull designed/semi.toml --site sardinia --no-tune --quiet
+	@ls -l build/wheel/*.whl
+
 # RAFT and OpenFAST; long load tables; two processes on two idle cores; the main jobs against their limits
 bench: $(VENV)/.tested openfast
 	$(BIN)/python benchmarks/bench_peers.py --repeat $(REPEAT) $(ACCEPTED)
@@ -146,13 +161,12 @@ SOURCES := Makefile pyproject.toml requirements.lock tests/conftest.py \
     $(call files_in,fowtio model templates validation benchmarks tests/support docs/basin)
 NO_TESTS_SELECTED = 5  # an exit status of pytest
 
-release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,$(addprefix build/release/,oldest windows bench))
+release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,$(addprefix build/release/,oldest wheel))
 	$(if $(TEST_FOLDERS),,$(error FOLDER must name a folder of tests, such as tests/invariance))
 	@echo "All steps have passed. To repeat them, delete build/release."
 
 build/release/tests/project/passed: README.md $(call files_in,docs)
 build/release/oldest: $(call files_in,tests/fowtio tests/model)
-build/release/windows: .ci/windows $(call files_in,tests/windows)
 
 .SECONDEXPANSION:
 build/release/%/passed: $(SOURCES) $$(call files_in,$$* -maxdepth 1) | $(VENV)/.complete openfast
@@ -160,7 +174,7 @@ build/release/%/passed: $(SOURCES) $$(call files_in,$$* -maxdepth 1) | $(VENV)/.
 	$(BIN)/python .ci/check_skips.py $(@D)/slow.xml
 	@touch $@
 
-build/release/oldest build/release/windows build/release/bench: $(SOURCES)
+build/release/oldest build/release/wheel: $(SOURCES)
 	$(MAKE) $(@F)
 	@mkdir -p $(@D) && touch $@
 

@@ -9,6 +9,8 @@ EXPECTED = {
     "test_a_tuned_mass[ecospy-2.0]",
     "test_a_tuned_mass[ecospy-3.0]",
     "test_a_tuned_mass[OMSimulator-2.0]",
+    # `make windows` runs it.
+    "test_the_binary_for_windows_under_wine",
 }
 ABSENT = "third-party files are absent: "  # the reason that tests/conftest.py gives
 

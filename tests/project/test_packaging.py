@@ -28,15 +28,27 @@ def test_the_wheel_has_both_packages_and_no_other(wheel):
     assert {path.parts[0] for path in wheel.values()} == {"fowtio", "model"}
 
 
+def files_of_example(name: str) -> set[Path]:
+    location, patterns = EXAMPLES[name]
+    study = ROOT / "validation" / location
+    by_pattern = [files_below(study.parent.glob(p)) for p in (study.name, *patterns.split())]
+    assert all(by_pattern), name
+    return set().union(*by_pattern)
+
+
 @pytest.mark.parametrize("name", EXAMPLES)
 def test_the_wheel_has_the_files_of_every_example(name, wheel):
     """`fowtio init` must write the same study from a wheel as from a clone."""
-    location, patterns = EXAMPLES[name]
-    study = ROOT / "validation" / location
-    for pattern in (study.name, *patterns.split()):
-        files = files_below(study.parent.glob(pattern))
-        assert files, pattern
-        assert not files - set(wheel)
+    assert not files_of_example(name) - set(wheel)
+
+
+def test_the_wheel_has_no_data_that_no_command_needs(wheel):
+    """Beside the examples, these are the turbines, the sites and the database of coefficients."""
+    cases = ROOT / "validation"
+    others = "dtu10mw", "iea15mw", "iea22mw", "sites", "semi_10mw/semi_database.nc"
+    needed = files_below(cases / name for name in others).union(*map(files_of_example, EXAMPLES))
+    shipped = {file for file in wheel if file.is_relative_to(cases) and file.name != "README.md"}
+    assert sorted(shipped - needed) == []
 
 
 def run_script(folder: Path, text: str) -> subprocess.CompletedProcess:
