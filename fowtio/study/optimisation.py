@@ -487,7 +487,8 @@ def _search_settings(contents: Contents) -> Settings:
     settings = {value.key: contents[value.key] for value in SEARCH_SETTINGS}
     # Rainflow counting takes longer than the batched analysis of a parametric semisubmersible.
     default_method = "rainflow" if contents["hull"] else "dirlik"
-    return Settings(**settings | {"del_method": settings["del_method"] or default_method})
+    settings["del_method"] = settings["del_method"] or default_method
+    return Settings(**settings)
 
 
 def _model_options(contents: Contents) -> dict[str, str]:

@@ -226,10 +226,13 @@ def test_a_fine_pitch_that_is_rounded_down_is_reported(floater, expected):
 
 
 def test_a_peak_is_the_larger_extreme_of_a_design_channel():
-    channels = pd.Index(["PtfmPitch", "T[1]", "RootMxb1", "PtfmHeave"], name="channel")
-    columns = ["maximum_openfast", "minimum_openfast", "maximum_error", "minimum_error"]
+    """The model chooses the side, and a study of .lin files does not count its record again."""
+    names = "PtfmPitch", "T[1]", "RootMxb1", "PtfmHeave"
+    cases = "spar_5mw/low", "spar_5mw_files/low"
+    channels = pd.MultiIndex.from_product([cases, names], names=["case", "channel"])
+    columns = ["maximum_fowtio", "minimum_fowtio", "maximum_error", "minimum_error"]
     rows = [[5, -1, 2, 40], [9, 3, 12, 0], [1, -4, 0, 20], [2, -1, -50, 0]]
-    text = peak_score(pd.DataFrame(rows, channels, columns))
+    text = peak_score(pd.DataFrame(2 * rows, channels, columns))
     assert text == "Of 3 peaks of design channels, 1 are within 10 %, 1 are lower and 1 are higher."
 
 

@@ -25,7 +25,7 @@ CRITERION = (
     "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within"
     " 5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is"
     " widened by the 95 % sampling interval of the reference. A missing channel does not hold."
-    " Peaks are scored separately, for the design channels only."
+    " Peaks are scored separately, for the design channels and once for each record."
 )
 PEAK_TOLERANCE = 10.0  # per cent; the peaks of one hour scatter too much for 5 %
 _LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
@@ -59,14 +59,22 @@ def simulation_headline(scores: pd.DataFrame) -> str:
 
 
 def peak_errors(scores: pd.DataFrame) -> pd.Series:
-    """Return the errors [%] of the magnitude of the larger extreme of each reference channel."""
-    positive = scores["maximum_openfast"] >= -scores["minimum_openfast"]
-    return scores["maximum_error"].where(positive, -scores["minimum_error"])
+    """Return the errors [%] of the magnitude of the larger extreme of each channel.
+
+    The model decides which that is. The larger extreme of a short record is more often large by
+    chance, which would make the model's peaks seem too low.
+    """
+    is_maximum = scores["maximum_fowtio"] >= -scores["minimum_fowtio"]
+    return scores["maximum_error"].where(is_maximum, -scores["minimum_error"])
 
 
 def peak_score(scores: pd.DataFrame) -> str:
-    """Return how many peaks of the design channels are right, too low and too high."""
-    errors = peak_errors(design_channels(scores)).dropna()
+    """Return how many peaks of the design channels are right, too low and too high.
+
+    The studies of .lin files are left out, because they have the records of their decks.
+    """
+    of_decks = scores[~scores.index.get_level_values("case").str.contains("_files")]
+    errors = peak_errors(design_channels(of_decks)).dropna()
     low, high = (errors < -PEAK_TOLERANCE).sum(), (errors > PEAK_TOLERANCE).sum()
     return (
         f"Of {len(errors)} peaks of design channels, {len(errors) - low - high} are within"
