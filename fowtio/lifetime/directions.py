@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import combinations
+from itertools import combinations, starmap
 
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.lifetime.load_cases import produces_power, signed_angle
+from fowtio.lifetime.load_cases import for_extremes, produces_power, signed_angle
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.building.source import source_of
 from fowtio.study.site import Site
@@ -21,6 +21,7 @@ from model.mooring.channels import is_tension
 from model.sizing.broken_line import power_cables
 
 _SAME_BUNDLE = np.radians(15.0)  # lines that are closer together act as one
+_SIDE_STEP = np.radians(15.0)
 _SAME_PLACE = 0.01  # of the distance from the centre, or of a size
 _LEAST_DISTANCE = 30.0  # m; nearer points have the tolerance of this distance
 
@@ -35,9 +36,7 @@ def further_headings(model: Model, site: Site | None, cases: Sequence[LoadCase])
         return []
     if any(case.wind_heading for case in cases):
         return []
-    along = _bundles(_line_headings(model))
-    between = along + np.diff(along, append=along[:1] + 2 * np.pi) / 2
-    degrees = np.degrees(signed_angle(np.append(along, between))).round()
+    degrees = np.degrees(signed_angle(np.concatenate(_along_and_between(model)))).round()
     degrees[degrees == -180] = 180
     headings = [0.0]
     for heading in np.radians(sorted(degrees, key=lambda angle: (abs(angle), -angle))).tolist():
@@ -67,6 +66,18 @@ def equivalent_lines(model: Model, site: Site | None, cases: Sequence[LoadCase])
     return equivalent | equivalent.T
 
 
+def side_headings(model: Model) -> list[float]:
+    """Return the headings [rad] on both sides of those between the lines that lack a symmetry.
+
+    A tower that stands to one side of such a heading yaws the floater, whose offset is then largest
+    beside it. Mirror images are kept, because the torque of the rotor makes them differ.
+    """
+    _, between = _along_and_between(model)
+    pairs = np.radians(np.degrees(between).round())[:, None] + [-_SIDE_STEP, _SIDE_STEP]
+    unequal = [pair for pair in pairs if not _are_equivalent(model, *pair)]
+    return signed_angle(np.ravel(unequal)).tolist()
+
+
 def has_waves_from(model: Model, heading: float) -> bool:
     """Return whether the hydrodynamic coefficients cover a heading [rad]."""
     return bool(headings_cover(model.hydro, heading))
@@ -94,31 +105,41 @@ def turned(case: LoadCase, heading: float) -> LoadCase:
 
 
 def repeated_cases(site: Site | None, loads: LoadTable) -> list[LoadCase]:
-    """Return the governing design load cases in the `further_headings` that have coefficients."""
-    headings = further_headings(loads.model, site, loads.all_cases)
-    return [
-        turned(case, heading)
-        for case in dict.fromkeys(_governing_cases(loads))
-        for heading in headings
-        if has_waves_from(loads.model, heading)
-    ]
+    """Return the governing load cases in the `further_headings` that have coefficients.
 
-
-def _governing_cases(loads: LoadTable) -> Iterator[LoadCase]:
-    """Yield the stationary design load cases with the largest extremes.
-
-    Thrust and waves act differently in another direction, so the offset and the tension have one
-    load case in operation and one at rest.
+    Those that govern the offset also get the `side_headings`.
     """
-    table = loads.take(lambda case: case.safety > 0 and not case.shutdown)
+    model = loads.model
+    headings = further_headings(model, site, loads.all_cases)
+    if not (headings and loads.has_design_cases):
+        return []
+    sides = side_headings(model)
+    repeats = (
+        (case, heading)
+        for case, of_offset in _governing_cases(loads)
+        for heading in (headings + sides if of_offset else headings)
+        if has_waves_from(model, heading)
+    )
+    return list({case.name: case for case in starmap(turned, repeats)}.values())
+
+
+def _governing_cases(loads: LoadTable) -> Iterator[tuple[LoadCase, bool]]:
+    """Yield the stationary load cases with the largest extremes, and whether that is the offset.
+
+    Fatigue load cases count too, as in the verdict. Thrust and waves act differently in another
+    direction, so the offset and the tension have one load case in operation and one at rest.
+    """
+    table = loads.take(lambda case: not case.shutdown)
     if not table.cases:
         return
     names, largest = np.array(table.statistics.names), np.abs(table.statistics.largest)
-    factored = np.array([[case.safety] for case in table.cases]) * largest
+    cases = list(map(for_extremes, table.cases))
+    factored = np.array([[case.safety] for case in cases]) * largest
+    offsets = largest[:, names == OFFSET]
     operates = np.array([produces_power(case) for case in table.cases])
     everywhere = [np.ones_like(operates)]
     for extremes, situations in (
-        (largest[:, names == OFFSET], [operates, ~operates]),
+        (offsets, [operates, ~operates]),
         (factored[:, is_tension(table.statistics.names)], [operates, ~operates]),
         (largest[:, names == HEEL], everywhere),
         (largest[:, names == NACELLE_ACCELERATION], everywhere),
@@ -127,7 +148,13 @@ def _governing_cases(loads: LoadTable) -> Iterator[LoadCase]:
     ):
         for inside in situations:
             if extremes.size and inside.any():
-                yield table.cases[(extremes.max(axis=1) * inside).argmax()]
+                yield cases[(extremes.max(axis=1) * inside).argmax()], extremes is offsets
+
+
+def _along_and_between(model: Model) -> tuple[np.ndarray, np.ndarray]:
+    """Return the headings [rad] along each bundle of lines, and midway to the next."""
+    along = _bundles(_line_headings(model))
+    return along, along + np.diff(along, append=along[:1] + 2 * np.pi) / 2
 
 
 def _line_headings(model: Model) -> np.ndarray:

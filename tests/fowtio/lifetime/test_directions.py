@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio import FatigueSettings, LoadCase, SeaState
-from fowtio.lifetime.directions import equivalent_lines, further_headings
+from fowtio.lifetime.directions import equivalent_lines, further_headings, side_headings
 from fowtio.study.site import load_site
 from tests.support.models import shared_model
 
@@ -44,6 +44,22 @@ def test_only_lines_that_a_symmetry_exchanges_are_equivalent(model):
     assert equivalent_lines(model, SITE, [RATED]).all()
     assert np.array_equal(equivalent_lines(longer, SITE, [RATED]), upwind[:, None] == upwind)
     assert np.array_equal(equivalent_lines(model, None, [RATED]), np.eye(3))
+
+
+def test_the_offset_is_sought_beside_the_headings_that_lack_a_symmetry(model):
+    upwind = model.mooring.position[model.mooring.end_a, 0] < -500
+    longer = with_lines(model, length=model.mooring.length + 20 * upwind)
+    assert side_headings(model) == []
+    assert sorted(np.degrees(side_headings(longer))) == pytest.approx([-75, -45, 45, 75])
+
+
+@pytest.mark.extended
+def test_a_fatigue_load_case_that_governs_is_repeated_too(model):
+    light = replace(RATED, name="light", wind_speed=8.0)
+    cases = [light, replace(RATED, safety=0.0, hours=8766.0)]
+    study = fowtio.fatigue_study(model, SITE, cases=cases, settings=FatigueSettings(as_is=True))
+    assert study.criteria["Offset"].case.name == "rated-60deg"
+    assert sum(case.hours for case in study.loads.cases) == 8766.0
 
 
 def test_moorings_that_are_turned_against_the_hull_keep_only_the_rotations(model):
