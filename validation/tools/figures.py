@@ -2,8 +2,8 @@
 
     python -m validation.tools.figures [PAGE ...]
 
-The figure of a page is docs/figures/guides/PAGE.png. All of them take about a quarter of an hour,
-and need the extras of the tests, ROSCO and Chromium.
+The figure of a page is docs/figures/guides/PAGE.png. That of the optimisation takes an hour, and
+all others a quarter of an hour together. They need the extras of the tests, ROSCO and Chromium.
 """
 
 from __future__ import annotations
@@ -84,6 +84,7 @@ OF_COMMANDS = {
     ),
     "tune": (["tune my_study/oc4_operating.fowt --margin 0.2 --overspeed 1.2"], "trade_off.png"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
+    "optimisation": (["optimise three_columns"], "hulls.png"),
     "events": (["simulate my_study/oc4_operating.fowt --case op18 --shutdown 8"], "shutdown*.png"),
     "first_fmu": (
         [
