@@ -159,6 +159,7 @@ def test_the_gains_of_one_sea_give_the_response_to_another(oc4):
     assert std == pytest.approx(solved[1].statistics.select(names).std, rel=0.03)
 
 
+@pytest.mark.slow
 def test_a_long_table_has_the_dels_and_the_extremes_of_all_its_rows(oc4, monkeypatch):
     """One operating point and few rows stand for a long table; the tolerance is 3 %."""
     monkeypatch.setattr(results, "MAX_SOLVED_POINTS", 0)

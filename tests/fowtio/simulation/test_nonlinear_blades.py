@@ -61,6 +61,7 @@ def test_the_thrust_of_a_chosen_rotor_table_is_not_replaced(model, monkeypatch):
     fowtio.simulate(by_table, GENTLE, duration=200.0)
 
 
+@pytest.mark.slow
 def test_lulls_beyond_the_rotor_table_converge(oc4_folder, monkeypatch):
     model = fowtio.build(oc4_folder.parent / "scorecard" / "semi_15mw" / "study.fowt")
     monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_PASSES", 15)

@@ -24,11 +24,10 @@ def parked(oc4_folder):
     return shared_model(oc4_folder / "oc4_parked.fowt")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "std", "equivalent"), [("semi_15mw_high", 3.0, 3.0), ("barge_5mw_storm", 5.0, 3.0)]
 )
-@pytest.mark.ci_cases("semi_15mw_high-3.0-3.0")
 def test_median_errors_against_openfast(tmp_path, monkeypatch, name, std, equivalent):
     """The limits [%] are those of the paired scorecard; without the residuals the barge has 8 %."""
     monkeypatch.chdir(ROOT)

@@ -145,7 +145,7 @@ def test_a_torque_that_rests_at_its_limit_has_a_wide_interval(oc4_folder):
     assert found.groups["controller"] == "inconclusive"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_an_inferred_wind_does_not_decide_on_a_torque_at_its_limit(oc4_folder):
     """OpenFAST made the record with this controller. The torque leaves its limit in seven lulls."""
     study = fowtio.load(oc4_folder.parent / "dtu10mw_semi/start.fowt")
