@@ -3,12 +3,15 @@
 Every floater gets three load cases: one up to rated wind speed, one above it, and a storm with the
 rotor idling or parked. Each group is a Latin hypercube: a parameter takes every one of its levels
 once, and the seed decides on which floater. The rule uses no result of either program.
+
+The blind test draws fewer load cases from the same levels, with waves that are always misaligned in
+operation. Its seed was committed before any of its load cases was computed.
 """
 
 from __future__ import annotations
 
 import random
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -57,16 +60,32 @@ _COMMON: dict[str, Sequence | np.ndarray] = {
     "azimuth": np.radians([0, 30, 60, 90, 150, 240, 300]),
 }
 
+BLIND_SEED = 20270103
+BLIND_HEADINGS: dict[str, Sequence[int]] = {
+    "semi_5mw": (-90, -60, -30, 0, 30, 60, 90),
+    "spar_5mw": (-90, -60, -30, 0, 30, 60, 90),
+    "semi_15mw": (-90, -60, -30, 0, 30, 60, 90),
+    "volturnus": (0,),  # the only heading of its QTF
+    "windcrete": (0, 30, 60, 90),
+}
+"""The floaters of the blind test, and wave headings [deg] that their coefficient files have."""
+_BLIND_SEVERE_HS = 10.5  # m
+_BLIND_GROUPS: dict[str, dict[str, Any]] = {
+    "blind_operation": {
+        **_OPERATING,
+        "wind_speed": (7, 9, 13, 17, 23),
+        "misalignment": np.radians([-90, -60, -30, 30, 60, 90]),
+    },
+    "blind_storm": _GROUPS["storm"] | {"wind_speed": (35, 42, 48)},
+}
+
 
 def draw_load_cases(seed: int = SEED) -> dict[str, list[dict[str, Any]]]:
     """Return the rows of the load-case table of each floater, in SI units and radians."""
     generator = random.Random(seed)  # random() gives the same sequence in every Python version
     rows: dict[str, list[dict[str, Any]]] = {floater: [] for floater in SEVERE_HS}
     for group, own in _GROUPS.items():
-        columns = {
-            key: sorted(levels, key=lambda _: generator.random())
-            for key, levels in (own | _COMMON).items()
-        }
+        columns = {key: _shuffled(levels, generator) for key, levels in (own | _COMMON).items()}
         for k, floater in enumerate(SEVERE_HS):
             drawn = {key: column[k] for key, column in columns.items()}
             rows[floater].append({"name": group} | _load_case(drawn, SEVERE_HS[floater]))
@@ -74,6 +93,25 @@ def draw_load_cases(seed: int = SEED) -> dict[str, list[dict[str, Any]]]:
         floater: [row for row in rows[other] if row["name"] == "high"]
         for floater, other in ROPE_MOORINGS.items()
     }
+
+
+def draw_blind_cases(seed: int = BLIND_SEED) -> dict[str, list[dict[str, Any]]]:
+    """Return the rows of each floater of the blind test: all operate, and three meet a storm."""
+    generator = random.Random(seed)
+    rows: dict[str, list[dict[str, Any]]] = {floater: [] for floater in BLIND_HEADINGS}
+    for group, own in _BLIND_GROUPS.items():
+        columns = {key: _shuffled(levels, generator) for key, levels in (_COMMON | own).items()}
+        floaters = _shuffled(BLIND_HEADINGS, generator)[: len(own["wind_speed"])]
+        for k, floater in enumerate(floaters):
+            drawn = {key: column[k] for key, column in columns.items()}
+            wave_heading = np.radians(_shuffled(BLIND_HEADINGS[floater], generator)[0])
+            drawn["wind_heading"] = wave_heading - drawn["misalignment"]
+            rows[floater].append({"name": group} | _load_case(drawn, _BLIND_SEVERE_HS))
+    return rows
+
+
+def _shuffled(levels: Iterable, generator: random.Random) -> list:
+    return sorted(levels, key=lambda _: generator.random())
 
 
 def study_text(floater: str, deck: Path, seed: int = SEED) -> str:
