@@ -84,6 +84,8 @@ class LinearOutputs:
         The channels per unit of the rows of a `LinearTurbine`; there are none without one.
     lag : callable or None
         Gives what these rows (frequencies, rows, dofs) add per unit motion at frequencies [rad/s].
+    gust_cumulants : callable or None
+        The turbine's `LinearTurbine.gust_cumulants`, if its rotor is parked or idles in wind.
     depth, gravity : float
         Water depth [m] and acceleration of gravity [m/s²], for the waves at `wave_point`.
     resultants : bool
@@ -103,6 +105,7 @@ class LinearOutputs:
     curvature: np.ndarray
     turbine_weights: np.ndarray
     lag: Callable[[np.ndarray], np.ndarray] | None = None
+    gust_cumulants: Callable[[np.ndarray], dict[str, np.ndarray]] | None = None
     depth: float = np.inf
     gravity: float = 9.80665
     resultants: bool = True
@@ -338,6 +341,7 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
         turbine_weights=np.vstack(padded),
         in_response=tuple(dict.fromkeys(terms for part in parts for terms in part.in_response)),
         lag=next((part.lag for part in parts if part.lag), None),
+        gust_cumulants=next((part.gust_cumulants for part in parts if part.gust_cumulants), None),
         names=tuple(name for part in parts for name in part.names),
         units=tuple(unit for part in parts for unit in part.units),
         **arrays,
@@ -727,7 +731,12 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
     )
     # The lag is the frequency-dependent load of dynamic inflow and unsteady aerofoils.
     lag = partial(_lag, turbine, system.dofs) if turbine.has_lag else None
-    return replace(outputs, turbine_weights=np.eye(len(loads.force))[of_channels], lag=lag)
+    return replace(
+        outputs,
+        turbine_weights=np.eye(len(loads.force))[of_channels],
+        lag=lag,
+        gust_cumulants=turbine.gust_cumulants if turbine.stalls else None,
+    )
 
 
 def _lag(turbine: LinearTurbine, dofs: tuple[str, ...], omega: np.ndarray) -> np.ndarray:

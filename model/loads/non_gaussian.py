@@ -16,6 +16,7 @@ from dataclasses import replace
 
 import numpy as np
 
+from model.cumulants import quadratic_cumulants
 from model.dynamics import batch
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.dynamics.motion import as_real
@@ -38,8 +39,8 @@ def channel_shape(
     """Return skewness and excess kurtosis (..., channels) of channels.
 
     They are due to slow drift in waves of one heading, thrust that does not follow the wind
-    linearly, and tensions that grow more than linearly with the offset. The cumulants of these add
-    up. Drag is left out.
+    linearly, the chordwise force on parked and idling blades, and tensions that grow more than
+    linearly with the offset. The cumulants of these add up. Drag is left out.
 
     Parameters
     ----------
@@ -66,6 +67,10 @@ def channel_shape(
     if thrust is not None:
         to_wind = transfer[..., headings, :]  # the wind is the first input after the waves
         further_cumulants.append(thrust.of(excitation.omega, to_wind))
+    if outputs.gust_cumulants is not None:
+        by_name = outputs.gust_cumulants(excitation.omega)
+        by_channel = [by_name.get(name, np.zeros(2)) for name in outputs.names]
+        further_cumulants.append(tuple(np.reshape(by_channel, (-1, 2)).T))
     for added_third, added_fourth in further_cumulants:
         third = third + added_third
         fourth = fourth + added_fourth
@@ -76,11 +81,7 @@ def channel_shape(
 
 
 def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.ndarray, np.ndarray]:
-    """Return the third and fourth cumulants (..., channels) due to the curvature of channels.
-
-    For y = pᵀ x + xᵀ Q x / 2 and a Gaussian motion x with the covariance C, they are
-    κ₃ = 3 pᵀ C Q C p + tr (Q C)³ and κ₄ = 12 pᵀ C Q C Q C p + 3 tr (Q C)⁴.
-    """
+    """Return the third and fourth cumulants (..., channels) due to the curvature of channels."""
     shape = (*response.motion.shape[:-3], len(outputs.names))
     has_curvature = np.atleast_2d(outputs.curvature.any(axis=(-2, -1)))  # (designs, channels)
     curved = np.flatnonzero(has_curvature.any(axis=0))
@@ -88,14 +89,9 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
     if len(curved):
         linearised = about_mean(outputs, response)
         covariance = response.covariance[..., None, :, :]
-        slope = linearised.position[..., curved, :, None]
+        slope = linearised.position[..., curved, :]
         curvature = outputs.curvature[..., curved, :, :]
-        cp = covariance @ slope
-        qcp = curvature @ cp
-        qc = curvature @ covariance
-        qcqc = qc @ qc
-        third[..., curved] = 3 * (cp.mT @ qcp)[..., 0, 0] + _trace(qcqc, qc)
-        fourth[..., curved] = 12 * (cp.mT @ (qc @ qcp))[..., 0, 0] + 3 * _trace(qcqc, qcqc)
+        third[..., curved], fourth[..., curved] = quadratic_cumulants(slope, curvature, covariance)
 
     kinked = None if response.restoring is None else response.restoring.clipped_tensions
     if kinked is not None:
@@ -269,8 +265,3 @@ def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:
     """Return the indices of the nearest frequencies."""
     right = np.clip(np.searchsorted(omega, wanted), 1, len(omega) - 1)
     return right - (wanted - omega[right - 1] < omega[right] - wanted)
-
-
-def _trace(one: np.ndarray, other: np.ndarray) -> np.ndarray:
-    """Return the real part of the trace (...) of products of matrices."""
-    return (one * other.mT).sum(axis=(-2, -1)).real

@@ -127,8 +127,8 @@ class Statistics:
     nonlinearity : (..., channels) array
         Amplitude nonlinearity: the channel's amplitudes are this power of Gaussian amplitudes.
     skewness, kurtosis : (..., channels) array
-        Due to slow drift, thrust and mooring stiffness, of the random part. The kurtosis is the
-        excess over 3.
+        Due to slow drift, rotor loads and mooring stiffness, of the random part. The kurtosis is
+        the excess over 3.
     standard_error : (..., channels, 5) array
         Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one, and
         NaN unless `Settings.standard_errors` asks for it.

@@ -20,15 +20,20 @@ Theory: docs/theory/turbine.md#parked-and-idling-rotors
 from __future__ import annotations
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 
+from model.cumulants import quadratic_cumulants
 from model.environment.wind import COMPONENT_RATIOS, WindState, coherence_rate, side_spectra
 from model.environment.wind_grid import WindGrid
+from model.frequencies import integration_weights
 from model.turbine.aero.blade_element import section_forces
 from model.turbine.aeroelastic.aerodynamics import ATTITUDE, VELOCITY, AerodynamicLoads
 from model.turbine.aeroelastic.stability import gust_relief
 
 _FIRST, _SECOND = [0, 0, 1], [0, 1, 1]  # the factors of the three products, among v and w
+_V_AND_W = slice(1, 3)  # among the components of the wind
+_CHORDWISE = ("RootFyb1", "RootMxb1")
 _NODES = 11  # of the Gauss-Hermite rule along v and w
 _CELLS = 60  # of a convolution
 _REACH = 10.0  # of a convolution beyond its frequency; the integrand falls with the power 10/3
@@ -49,9 +54,8 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     levels = np.reshape(np.meshgrid(nodes, nodes), (2, -1))
     probability = np.outer(weights, weights).ravel() / weights.sum() ** 2
 
-    v_and_w = slice(1, 3)
-    std = air.disk_wind_std * COMPONENT_RATIOS[v_and_w]
-    gusts = (air.wind.axes[:, v_and_w] * std) @ levels
+    std = air.disk_wind_std * COMPONENT_RATIOS[_V_AND_W]
+    gusts = (air.wind.axes[:, _V_AND_W] * std) @ levels
     # The axial and tangential flow (azimuths, elements, 2, gusts) at each point of that grid
     flow = loads.flow[..., VELOCITY, None] + loads.elements.axes[0] @ gusts
     axial, tangential = flow.transpose(2, 3, 0, 1)  # (gusts, azimuths, elements)
@@ -62,6 +66,51 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     hermite = np.stack([(v**2 - 1) / np.sqrt(2), v * w, (w**2 - 1) / np.sqrt(2)])
     projected = np.tensordot(forces * blade.length[:, None], hermite * probability, (0, 1))
     return projected / (std[_FIRST] * std[_SECOND])  # σ_v², σ_v σ_w and σ_w²
+
+
+def chordwise_cumulants(
+    loads: AerodynamicLoads, wind: WindState, omega: NDArray
+) -> dict[str, NDArray]:
+    """Return the third and fourth cumulants (2,) of the chordwise root loads, by channel.
+
+    Gusts from either side pull a feathered blade towards its leading edge, so these loads are
+    skewed. Their quasi-static part is a quadratic function of the gusts at the elements, with the
+    frequencies omega [rad/s]. Their resonant part is taken as Gaussian. So are the flapwise loads,
+    whose tails stall shortens by a cubic term.
+
+    Each blade of a locked rotor has its own cumulants. Otherwise they are means over the azimuth.
+
+    Source: Donley and Spanos (1990).
+    """
+    kinematics = loads.state.kinematics
+    covariance = _gust_covariance(loads, wind, omega)
+    flow_per_gust = loads.elements.axes[0] @ loads.air.wind.axes[:, _V_AND_W]
+    # Both are (rows, gusts or products, azimuths, elements).
+    per_gust = (loads.sensitivity[..., VELOCITY] @ flow_per_gust).transpose(2, 3, 0, 1)
+    per_product = (loads.unit_loads @ quadratic_forces(loads)).transpose(2, 3, 0, 1)
+
+    cumulants: dict[str, NDArray] = {}
+    for name in set(_CHORDWISE).intersection(kinematics.blade_channels):
+        # Before its mean over the azimuth, the collective part is the load of a single blade.
+        row = kinematics.load_names.index(f"{name} collective")
+        vv, vw, ww = per_product[row, ..., None] * np.eye(per_product.shape[-1])
+        curvature = np.block([[np.sqrt(2) * vv, vw], [vw, np.sqrt(2) * ww]])
+        slope = np.hstack(per_gust[row])
+        by_azimuth = np.transpose(quadratic_cumulants(slope, curvature, covariance))
+        if kinematics.locked:
+            cumulants |= {f"{name[:-1]}{k}": values for k, values in enumerate(by_azimuth, 1)}
+        else:
+            cumulants[name] = by_azimuth.mean(axis=0)
+    return cumulants
+
+
+def _gust_covariance(loads: AerodynamicLoads, wind: WindState, omega: NDArray) -> NDArray:
+    """Return the covariance [m²/s²] of v and then w at the elements of a flapping blade."""
+    radius = loads.air.aerodynamics.blade.radius
+    distance = np.abs(radius[:, None] - radius) * (wind.averaging == "rotor")
+    coherence = np.exp(-np.multiply.outer(coherence_rate(wind, omega), distance))
+    variance = side_spectra(wind, omega) * gust_relief(loads, omega) * integration_weights(omega)
+    return scipy.linalg.block_diag(*np.tensordot(variance, coherence, 1))
 
 
 def product_spectra(

@@ -35,6 +35,7 @@ from model.frequencies import cached_by_grid
 from model.reuse import cached_property
 from model.turbine.aeroelastic.aerodynamics import AXIAL, VELOCITY, AerodynamicLoads, Airflow
 from model.turbine.aeroelastic.lag import Lag
+from model.turbine.aeroelastic.quadratic import chordwise_cumulants
 from model.turbine.aeroelastic.stability import blade_damping, undamped_share
 from model.turbine.aeroelastic.turbulence import TurbulentLoads, wind_weights
 from model.turbine.control.response import ROTOR_SIGNALS, NacelleMotion
@@ -717,6 +718,13 @@ class AeroelasticTurbine(LinearTurbine):
     def wind_at_rotor_speeds(self, omega: NDArray) -> NDArray:
         """See `TurbulentLoads.at_rotor_speeds`."""
         return self._turbulent.at_rotor_speeds(omega)
+
+    @cached_by_grid
+    def gust_cumulants(self, omega: NDArray) -> dict[str, NDArray]:
+        """See `chordwise_cumulants`; there are none in operation or in steady wind."""
+        if self.turbulence is None or not self._turbulent.quadratic:
+            return {}
+        return chordwise_cumulants(self.aerodynamic, self.turbulence, omega)
 
     def lagged_wind_loads(
         self,

@@ -107,6 +107,13 @@ class LinearTurbine(ABC):
         """The share of the time in which gusts give a parked or idling blade negative damping."""
         return 0.0
 
+    def gust_cumulants(self, omega: NDArray) -> dict[str, NDArray]:
+        """Return by channel the third and fourth cumulants (2,) of parked or idling blades.
+
+        They are due to the gusts on a grid of frequencies [rad/s].
+        """
+        return {}
+
     @property
     def may_stop(self) -> bool:
         """Whether the torque of an idling rotor changes its sign with the azimuth."""

@@ -12,6 +12,7 @@ from fowtio.results.checks.equilibrium import STALL_REMEDY
 from model.loads.statistics import statistics
 from model.turbine.aero.aerodynamics import Parked
 from tests.support.models import shared_model
+from validation.tools.scorecard.score import read_scores
 
 pytestmark = pytest.mark.extended
 
@@ -43,6 +44,19 @@ def test_blade_2_has_the_loads_of_blade_1_a_third_of_a_turn_later(run):
     expected = later.statistics.select(["RootMxb1", "RootMyb1"])
     # The two analyses have their own frequency grids.
     np.testing.assert_allclose([found.mean, found.std], [expected.mean, expected.std], rtol=0.01)
+    np.testing.assert_allclose(found.skewness, expected.skewness, rtol=0.03)  # σ³ divides it
+
+
+@pytest.mark.parametrize("floater", ["spar_5mw", "semi_22mw"])
+def test_gusts_skew_the_edgewise_moment_as_in_simulations(oc4_folder, floater):
+    """A Gaussian maximum lies 14 and 11 % too near the mean. Three hours scatter by 5 %."""
+    folder = oc4_folder.parent / "scorecard"
+    simulated = read_scores(folder / "statistics.csv").loc[(f"{floater}_storm", "RootMxb1")]
+    model = shared_model(folder / floater / "study.fowt")
+    found = fowtio.analyse(model, [model.source.load_cases[2]])[0].statistics["RootMxb1"]
+    expected = simulated[["maximum_openfast", "minimum_openfast"]] - simulated["mean_openfast"]
+    deviations = np.array([found.expected_maximum, found.expected_minimum]) - found.mean
+    assert deviations == pytest.approx(list(expected), rel=0.05)
 
 
 def test_the_extremes_cover_all_azimuths(run):
