@@ -303,9 +303,14 @@ class TurbulentLoads:
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
         # The cross spectra (frequencies, rows, rank) between the rows and the principal loads. At
         # first, the whole auto-spectrum of each row is unexplained.
-        spectra = real_product(self.basis, self.cross_spectra(omega))
+        principal = self.cross_spectra(omega)
+        spectra = real_product(self.basis, principal)
         unexplained = np.einsum("nid,id->ni", spectra.real, self.basis)  # (frequencies, rows)
-        total = np.maximum(unexplained, 1e-300)
+        # A row can vanish, as the gradients of a fully coherent wind do. What rounding leaves of it
+        # must neither explain other rows nor need an input.
+        bound = np.outer(np.einsum("ndd->n", principal.real), (self.basis**2).sum(axis=1))
+        rounding = np.maximum(np.finfo(self.table.dtype).eps * bound, 1e-300)
+        total = np.maximum(unexplained, rounding / _NEGLECTED)
 
         rank = self.basis.shape[1]
         pivots = []
@@ -322,7 +327,7 @@ class TurbulentLoads:
             # what earlier pivots explain, over the root of the pivot's own remaining spectrum.
             explained = factor[..., :k] @ factor[:, pivot, :k, None].conj()
             column = spectra[:, pivot].conj() @ self.basis.T - explained[..., 0]
-            diagonal = np.maximum(column[:, [pivot]].real, 1e-9 * total[:, [pivot]])
+            diagonal = np.maximum(column[:, [pivot]].real, rounding[:, [pivot]])
             factor[..., k] = column / np.sqrt(diagonal)
             unexplained = unexplained - np.abs(factor[..., k]) ** 2
         return pivots

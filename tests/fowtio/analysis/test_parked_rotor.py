@@ -9,6 +9,7 @@ import fowtio
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.results.checks import model_alerts
 from fowtio.results.checks.equilibrium import STALL_REMEDY
+from model.dynamics.excitation import WIND_INPUTS
 from model.loads.statistics import statistics
 from model.turbine.aero.aerodynamics import Parked
 from tests.support.models import shared_model
@@ -57,6 +58,20 @@ def test_gusts_skew_the_edgewise_moment_as_in_simulations(oc4_folder, floater):
     expected = simulated[["maximum_openfast", "minimum_openfast"]] - simulated["mean_openfast"]
     deviations = np.array([found.expected_maximum, found.expected_minimum]) - found.mean
     assert deviations == pytest.approx(list(expected), rel=0.05)
+
+
+@pytest.mark.parametrize("averaging", ["rotor", "point"])
+def test_the_wind_inputs_carry_the_whole_spectrum_of_each_load(model, averaging):
+    """The gradients of a fully coherent wind vanish, which once ended the choice of the inputs."""
+    model = replace(model, options=replace(model.options, wind_averaging=averaging))
+    storm = replace(model.source.load_cases[2], parked=Parked(azimuth=0.0))
+    (point,) = solve_operating_points(model, [storm], SETTINGS)
+    turbulent, omega = point.system.linear_turbine._turbulent, np.geomspace(0.01, 4.0, 30)
+    rows = turbulent.basis[WIND_INPUTS:]
+    expected = np.einsum("id,nde,ie->i", rows, turbulent.cross_spectra(omega).real, rows)
+    spectra, on_blades, on_tower = turbulent.inputs(omega)
+    found = np.einsum("kn,nik->i", spectra, np.abs(on_blades + on_tower) ** 2)
+    assert found == pytest.approx(expected, rel=0.01)  # 0.2 % may be left, at other frequencies
 
 
 def test_the_extremes_cover_all_azimuths(run):
