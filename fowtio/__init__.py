@@ -27,7 +27,7 @@ import importlib
 import importlib.util
 from pathlib import Path
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 
 
 def _public_names() -> dict[str, str]:
