@@ -117,6 +117,7 @@ nav:
       - Long-term statistics: theory/long_term.md
       - Bibliography: theory/bibliography.md
   - Validation:
+      - Blind test: validation/blind.md
       - Scorecard: validation/validation.md
       - Hydrodynamics, moorings and hull: validation/floater_validation.md
       - Turbine, controller and events: validation/turbine_validation.md

@@ -66,6 +66,15 @@ def test_a_value_that_a_study_cannot_give_is_a_miss(scores):
     assert list(near.loc[".lin files with blade data", "operation"]) == [100, 0, 100]
 
 
+def test_the_summaries_give_the_sign_of_the_errors(scores):
+    errors = accuracy.design_errors(*scores)
+    shares = {row[:2]: row[3:] for row in accuracy.readme_accuracy(errors).rows}
+    assert shares["deck", "operation"] == (50, 100, 0, 0)
+    assert shares["deck", "storm"] == (0, 0, 100, 0)
+    bias = {row[:3]: row[3:] for row in accuracy.bias_table(-errors).rows}
+    assert bias["deck", "storm", "Peak"] == pytest.approx((30, 1, 0, 1))
+
+
 def test_large_errors_and_lacking_load_cases_are_named(scores):
     _, paired, statistics = scores
     errors = accuracy.design_errors(*scores)

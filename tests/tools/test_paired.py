@@ -138,4 +138,7 @@ def test_the_stored_records_are_periodic():
     aperiodic = {name for name, value in largest.items() if value > records.MAX_MISMATCH}
     # This rotor idles through 1.15 turns in a period, so each gust meets it at another azimuth.
     # The record is scored nevertheless; see validation/scorecard/README.md.
-    assert aperiodic == {"semi_15mw_storm"}
+    of_scorecard = {"semi_15mw_storm"}
+    # No drawn load case may be left out; docs/validation/blind.md names these.
+    of_blind_test = {"semi_15mw_blind_storm", "windcrete_blind_storm", "windcrete_blind_operation"}
+    assert aperiodic == of_scorecard | of_blind_test

@@ -18,13 +18,17 @@ from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
 from fowtio.study.study_file import load
+from validation.tools.scorecard.blind import blind_cases, make_reference, score_predictions, store
 from validation.tools.scorecard.draw import FLOATERS, study_text
 from validation.tools.scorecard.paired import (
     make_record,
     paired_cases,
+    paired_field,
     record_path,
-    score_hours,
     score_record,
+    score_run,
+    simulated_hours,
+    write_paired_run,
 )
 from validation.tools.scorecard.records import periodicity, read_record
 from validation.tools.scorecard.report import (
@@ -43,6 +47,7 @@ from validation.tools.scorecard.score import (
     find_studies,
     read_scores,
     score_study,
+    stored_reference,
     write_scores,
 )
 from validation.tools.scorecard.simulate import complete_reference, remake_reference
@@ -131,7 +136,8 @@ def records(only: ONLY = "", out: OUT = None) -> None:
     for name, study, case in sorted(paired_cases(out, only), key=lambda c: share.get(c[0], 0.0)):
         try:
             if not record_path(name).exists():
-                make_record(name, study, case, out, program)
+                field = paired_field(study, case)
+                make_record(name, case, field, write_paired_run(study, case, field, out), program)
             print(f"{name}: {periodicity(read_record(record_path(name)))}", flush=True)
         except FowtioError as error:
             print(f"{name}: {error}", flush=True)
@@ -173,10 +179,42 @@ def statistics(
             continue
         print(name, flush=True)
         try:
-            scores[name] = score_hours(name, study, case, hours)
+            if hours:
+                reference = simulated_hours(name, study, case, hours)
+            else:
+                reference = stored_reference(read_scores(FOLDER / "statistics.csv").loc[name])
+            scores[name] = score_run(study, case, reference)
         except ModelError as error:
             print(f"  left out: {error}", flush=True)
     _report("statistics", scores, out, accept=accept and not only, renews_hours=bool(hours))
+
+
+@app.command()
+def blind(
+    only: ONLY = "",
+    out: OUT = None,
+    simulate: Annotated[
+        bool, typer.Option("--simulate", help="simulate the stored hours again")
+    ] = False,
+) -> None:
+    """Repeat the blind test, and publish its scores. OpenFAST makes the missing records."""
+    out, program = output_folder(out, "blind"), find_program(None)
+    cases = list(blind_cases(out, only))
+    if not cases:
+        raise ModelError(f"no load case of the blind test has {only!r} in its name")
+    for name, study, case in cases:
+        is_new = not record_path(name).exists()
+        if is_new:
+            make_reference(name, study, case, out, program)
+        print(f"{name}: {periodicity(read_record(record_path(name)))}", flush=True)
+        store("paired", {name: score_record(name, study, case, out)})
+        score_predictions(name, study, case, simulate=simulate or is_new)
+    _write_pages()
+
+
+def _write_pages() -> None:
+    for name, text in generated_pages(Path()).items():
+        write_file(Path(name), text)
 
 
 def _report(
@@ -198,8 +236,7 @@ def _report(
         versions = json.loads(VERSIONS.read_text(encoding="utf-8")) | {part: __version__}
         versions |= {"hours": __version__} if renews_hours else {}
         write_file(VERSIONS, f"{json.dumps(versions)}\n")
-        for name, text in generated_pages(Path()).items():
-            write_file(Path(name), text)
+        _write_pages()
 
 
 @app.command()

@@ -31,17 +31,19 @@ def design_channels(scores: pd.DataFrame) -> pd.DataFrame:
 
 
 def design_errors(
-    baseline: pd.DataFrame, paired: pd.DataFrame, statistics: pd.DataFrame
+    baseline: pd.DataFrame, paired: pd.DataFrame, statistics: pd.DataFrame, side: str = "openfast"
 ) -> pd.DataFrame:
     """Return the errors [%] of σ, DEL and peak by input, condition, load case and design channel.
 
     The arguments are the scores of `run` against OpenFAST, of `simulate` against OpenFAST, and of
     `run` against `simulate`. A channel that a study cannot give has NaN. A load case is left out
     unless both of the last two have it.
+
+    The peak is the extreme of larger magnitude, either in the long simulations (`side` "openfast")
+    or in `run` ("fowtio"). The former finds a peak that `run` misses, but favours low errors.
     """
     paired, statistics = design_channels(paired).align(statistics, join="inner", axis=0)
-    # The peak is the extreme of larger magnitude in the long simulations.
-    is_maximum = statistics["maximum_openfast"] >= -statistics["minimum_openfast"]
+    is_maximum = statistics[f"maximum_{side}"] >= -statistics[f"minimum_{side}"]
     of_deck = _ratios(statistics, is_maximum) * _ratios(paired, is_maximum)
 
     ratios = {_DECK: of_deck}
@@ -55,6 +57,16 @@ def design_errors(
     errors["condition"] = [_STORM if case.endswith(_STORM) else _OPERATION for case in cases]
     levels = ["input", "condition", "case", "channel"]
     return errors.set_index("condition", append=True).reorder_levels(levels)
+
+
+def blind_errors(
+    files: pd.DataFrame, paired: pd.DataFrame, statistics: pd.DataFrame
+) -> pd.DataFrame:
+    """Return the `design_errors` of the blind test, whose peaks favour neither sign."""
+    # As in the baseline, the scores of `run` are named STUDY/LOAD_CASE.
+    of_decks = statistics.rename(lambda name: name.replace("_blind", "/blind"), level="case")
+    varying = statistics[statistics["std_openfast"] > 0]  # not the speed of a parked rotor
+    return design_errors(pd.concat([of_decks, files]), paired, varying, side="fowtio")
 
 
 def _ratios(scores: pd.DataFrame, is_maximum: pd.Series) -> pd.DataFrame:
@@ -161,11 +173,11 @@ def warning_rates(errors: pd.DataFrame, statistics: pd.DataFrame) -> str:
     unwarned, is_true = unwarned_errors(errors, statistics), true_warnings(errors, statistics)
     needless = ", ".join(f"`{code}` in `{case}`" for case, code in is_true.index[~is_true])
     return (
-        f"Of {len(unwarned)} design channels that err by more than {LARGE_ERROR:g} % beyond their"
-        f" sampling error, a warning names {(~unwarned).sum()}. Of {len(is_true)} warnings on"
+        f"A warning names {(~unwarned).sum()} of {len(unwarned)} design channels that err by more"
+        f" than {LARGE_ERROR:g} % beyond their sampling error. Of {len(is_true)} warnings on"
         f" accuracy, {is_true.sum()} ({100 * is_true.mean():.0f} %) name a channel that errs by"
         f" more than {100 * WARNING_EFFECT:g} %."
-    ) + (f" The others are {needless}." if needless else "")
+    ) + (f" This does not hold for {needless}." if needless else "")
 
 
 def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
@@ -176,13 +188,39 @@ def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
 
 
 def readme_accuracy(errors: pd.DataFrame) -> Table:
-    """Return the `accuracy_table` with the mean share of its three statistics."""
-    close, near = (shares_within(errors, limit).mean(axis=1) for limit in LIMITS)
-    by_kind = errors.sort_index()
-    rows = (
-        (*kind, len(by_kind.loc[kind].index.unique("case")), close[kind], near[kind])
-        for kind in close.index
-    )
-    shares = (f"Within {limit:g} % [%:.0f]" for limit in LIMITS)
-    headings = columns("Input | Condition | Load cases", *shares)
+    """Return the shares of all three statistics within both `LIMITS`, and beyond on either side."""
+    rows = []
+    for kind, group in errors.groupby(["input", "condition"], sort=False):
+        values = group.to_numpy()
+        within = (abs(values) <= limit for limit in LIMITS)
+        classes = *within, values < -LIMITS[-1], values > LIMITS[-1]
+        rows.append((*kind, len(group.index.unique("case")), *(100 * c.mean() for c in classes)))
+    names = *(f"Within {limit:g} %" for limit in LIMITS), "Lower", "Higher"
+    headings = columns("Input | Condition | Load cases", *(f"{name} [%:.0f]" for name in names))
     return Table(name="accuracy", title="Accuracy", columns=headings, rows=tuple(rows))
+
+
+def bias_table(errors: pd.DataFrame) -> Table:
+    """Return the median error of each statistic, and how many values are too low and too high."""
+    rows, limit = [], LIMITS[-1]
+    for kind, group in errors.groupby(["input", "condition"], sort=False):
+        for key, name in _STATISTICS.items():
+            error = group[key].dropna()
+            counts = error.count(), (error < -limit).sum(), (error > limit).sum()
+            rows.append((*kind, name, error.median(), *counts))
+    headings = columns(
+        "Input | Condition | Statistic | Median error [%:.1f] | Values [:.0f]",
+        f"Below −{limit:g} % [:.0f] | Above +{limit:g} % [:.0f]",
+    )
+    return Table(name="bias", title="Sign of the errors", columns=headings, rows=tuple(rows))
+
+
+def convergence_table(convergence: pd.DataFrame) -> Table:
+    """Return by how much a finer discretisation changes σ and DEL of the design channels."""
+    rows = []
+    for case, group in design_channels(convergence).groupby("case"):
+        changes = group[["std_error", "del_error"]].abs().stack()
+        _, channel, _ = changes.idxmax()
+        rows.append((case, changes.median(), changes.max(), channel))
+    headings = columns("Load case | Median change [%:.1f] | Largest change [%:.1f] | Its channel")
+    return Table(name="convergence", title="Convergence", columns=headings, rows=tuple(rows))

@@ -43,13 +43,7 @@ from validation.tools.scorecard.records import (
 )
 from validation.tools.scorecard.references import join_seeds, pooled_statistics, reduce_record
 from validation.tools.scorecard.report import FOLDER
-from validation.tools.scorecard.score import (
-    STUDY,
-    predicted,
-    read_scores,
-    score_channels,
-    stored_reference,
-)
+from validation.tools.scorecard.score import STUDY, predicted, score_channels
 from validation.tools.scorecard.simulate import OUTPUT_STEP, reference_plan
 from validation.tools.scorecard.wind import field_axes, veers_field
 
@@ -70,7 +64,20 @@ _SAME_WIND = 0.02  # of σ; OpenFAST's time in the field has single precision
 def paired_cases(
     folder: Path, only: str = "", step: float = TIME_STEP
 ) -> Iterator[tuple[str, Study, LoadCase]]:
-    """Copy the decks into a folder, adapt them, and yield name, study and load case of each record.
+    """Yield name, study and load case of each record, with `adapted_decks` below a folder."""
+    for path in sorted(adapted_decks(folder, step).glob(f"*/{STUDY}")):
+        yield from named_cases(fowtio.load(path), only)
+
+
+def named_cases(study: Study, only: str) -> Iterator[tuple[str, Study, LoadCase]]:
+    """Yield name, study and load case of the records of a study whose names contain a text."""
+    for case in study.cases:
+        if only in (name := f"{study.path.parent.name}_{case.name}"):
+            yield name, study, case
+
+
+def adapted_decks(folder: Path, step: float = TIME_STEP) -> Path:
+    """Copy the decks below a folder, and return the folder of the floaters.
 
     The decks get the time step [s], and `DBEMT_Mod` 3, whose mean loads do not depend on it.
     """
@@ -81,20 +88,18 @@ def paired_cases(
     copy /= FOLDER.name
     for turbine, seconds in _INFLOW_TIMES.items():
         path = copy / "turbines" / f"{turbine}_AeroDyn.dat"
-        _change(path, {"DBEMT_Mod": "3", "tau1_const": f"{seconds}"})
+        change_file(path, {"DBEMT_Mod": "3", "tau1_const": f"{seconds}"})
     for path in copy.glob("*/main.fst"):
-        _change(path, {"DT": f"{step:g}"})
+        change_file(path, {"DT": f"{step:g}"})
     path = copy.parent / "iea22mw" / "input" / "DISCON.IN"
     write_file(path, re.sub(r"\S+(?= +! PC_MinPit)", _MIN_PITCH_22MW, path.read_text()))
     path, damping = copy / "tlp_5mw" / "HydroDyn.dat", np.diag([0, 0, _TLP_HEAVE_DAMPING, 0, 0, 0])
     write_file(path, set_matrix(path.read_text(), "AddBLin", damping))
-    for path in sorted(copy.glob(f"*/{STUDY}")):
-        for case in (study := fowtio.load(path)).cases:
-            if only in (name := f"{path.parent.name}_{case.name}"):
-                yield name, study, case
+    return copy
 
 
-def _change(path: Path, values: dict[str, str]) -> None:
+def change_file(path: Path, values: dict[str, str]) -> None:
+    """Give inputs of a file other values."""
     write_file(path, set_values(path.read_text("utf-8"), values))
 
 
@@ -126,10 +131,9 @@ def write_paired_run(study: Study, case: LoadCase, field: WindField, folder: Pat
     return folder / run.name
 
 
-def make_record(name: str, study: Study, case: LoadCase, folder: Path, program: Path) -> None:
-    """Run OpenFAST until its motions repeat, and store the record."""
-    field = paired_field(study, case)
-    record = run_until_settled(write_paired_run(study, case, field, folder), program)
+def make_record(name: str, case: LoadCase, field: WindField, run: Path, program: Path) -> None:
+    """Run OpenFAST in the folder of a run until its motions repeat, and store the record."""
+    record = run_until_settled(run, program)
     require_same_wind(record, field, case.wind_heading)
     kept = [not channel.startswith(_NOT_STORED) for channel in record.names]
     names, units = tuple(compress(record.names, kept)), tuple(compress(record.units, kept))
@@ -168,21 +172,21 @@ def seeds_of(name: str, hours: int) -> range:
     return range(first, first + hours)
 
 
-def score_hours(name: str, study: Study, case: LoadCase, hours: int | None) -> pd.DataFrame:
-    """Return the `score_channels` of `run` against records of one hour from `simulate`.
+def simulated_hours(name: str, study: Study, case: LoadCase, hours: int) -> pd.DataFrame:
+    """Return the `pooled_statistics` of records of one hour from `simulate`."""
+    result, records = fowtio.analyse(fowtio.build(study), [case])[0], []
+    for seed in seeds_of(name, hours):
+        series = simulated_series(result, HOUR, OUTPUT_STEP, seed)
+        records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
+    return pooled_statistics(join_seeds(records), HOUR)
 
-    Without a number of `hours`, the stored statistics of these records are used. The further column
-    `warnings` has the codes of the warnings that name each channel.
+
+def score_run(study: Study, case: LoadCase, reference: pd.DataFrame) -> pd.DataFrame:
+    """Return the `score_channels` of `run` against `simulated_hours`.
+
+    The further column `warnings` has the codes of the warnings that name each channel.
     """
     results = fowtio.analyse(fowtio.build(study), [case])
-    if hours is None:
-        reference = stored_reference(read_scores(FOLDER / "statistics.csv").loc[name])
-    else:
-        records = []
-        for seed in seeds_of(name, hours):
-            series = simulated_series(results[0], HOUR, OUTPUT_STEP, seed)
-            records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
-        reference = pooled_statistics(join_seeds(records), HOUR)
     scores = score_channels(predicted(results[0]), reference)
     warnings = concerning(results.alerts, [case.name])
     codes = [

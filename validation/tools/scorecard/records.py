@@ -32,7 +32,8 @@ MAX_MISMATCH = 0.2  # of a periodic record
 _AVERAGING = 5.0  # s; longer than the passage of a blade, shorter than the slowly decaying motions
 _POLL = 60.0  # s of the clock between two looks at a running simulation
 _LEVELS = 2000  # per σ in a stored record, so that a peak is rounded by at most 0.025 % of σ
-_OUTPUT, _SNAPSHOT, _FINISHED = "main.out", "snapshot.out", "finished.out"
+_OUTPUT, _SNAPSHOT = "main.out", "snapshot.out"
+FINISHED = "finished.out"  # the whole output of a run that has given its record
 
 
 def between(series: TimeSeries, start: float, end: float) -> TimeSeries:
@@ -91,7 +92,7 @@ def run_until_settled(folder: Path, program: Path) -> TimeSeries:
     ModelError
         OpenFAST ended before that.
     """
-    finished = folder / _FINISHED
+    finished = folder / FINISHED
     if finished.exists() and (record := settled_record(read_timeseries(finished))):
         return record
     # Only the text output can be read while OpenFAST runs.
@@ -107,7 +108,7 @@ def run_until_settled(folder: Path, program: Path) -> TimeSeries:
                 with suppress(subprocess.TimeoutExpired):
                     process.wait(_POLL)
                 if (series := _output_so_far(folder)) and (record := settled_record(series)):
-                    move_file(folder, _SNAPSHOT, _FINISHED)
+                    move_file(folder, _SNAPSHOT, FINISHED)
                     return record
         finally:
             process.kill()

@@ -90,7 +90,7 @@ def reduce_record(series: TimeSeries, case: LoadCase, transient: float) -> xr.Da
         The record is too short, lacks a channel, or has a wrong unit or a non-finite value.
     """
     step = float(np.diff(series.time).mean())
-    units, data = _scored_channels(series, case)
+    units, data = scored_channels(series, case)
     data = data[series.time > transient + step / 2]
     count = round(len(data) * step / BATCH)
     if count < 2 or not np.isfinite(data).all():
@@ -168,7 +168,7 @@ def fingerprint(study: Study, case: LoadCase) -> str:
     return hashlib.sha256(" ".join(values).encode()).hexdigest()
 
 
-def _scored_channels(series: TimeSeries, case: LoadCase) -> tuple[dict[str, str], np.ndarray]:
+def scored_channels(series: TimeSeries, case: LoadCase) -> tuple[dict[str, str], np.ndarray]:
     """Return the SI units and the values (t, c) of the channels that are scored in a load case."""
     operating = case.wind_speed > 0 and case.parked is None
     units = {n: u for n, u in CHANNELS.items() if operating or n not in _PRESCRIBED_AT_STANDSTILL}

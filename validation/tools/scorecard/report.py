@@ -17,8 +17,10 @@ from validation.tools.tables import replace_block, with_version
 
 FOLDER = Path("validation/scorecard")
 BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
+BLIND = FOLDER / "blind"
 VERSIONS = FOLDER / "versions.json"  # of the scores that continuous integration does not repeat
 _PAGE = "docs/validation/validation.md"
+_BLIND_PAGE = "docs/validation/blind.md"
 _LIMITS = (
     "The model predicts each load case from the deck, at default settings. It takes only the "
     "resolution of the wind field from the OpenFAST records.",
@@ -93,15 +95,43 @@ def generated_pages(root: Path) -> dict[str, str]:
         "paired": with_version(tables.simulation_headline(paired), versions["paired"]),
         "statistics": with_version(tables.simulation_headline(statistics), of_both),
     }
-    pages = {name: (root / name).read_text(encoding="utf-8") for name in ("README.md", _PAGE)}
-    for name, content in blocks.items():
-        pages[_PAGE] = replace_block(pages[_PAGE], name, content, "scorecard")
-    summary = markdown(accuracy.readme_accuracy(errors))
-    pages["README.md"] = replace_block(pages["README.md"], "accuracy", summary, "scorecard")
+    pages = {_PAGE: _with_blocks(root / _PAGE, blocks)}
     pages["docs/validation/accuracy_by_load_case.csv"] = table_csv(accuracy.error_table(errors))
     pages["docs/validation/errors_by_channel.csv"] = table_csv(tables.channel_summary(scores))
     pages["docs/validation/errors_by_load_case.csv"] = table_csv(tables.case_summary(scores))
-    return pages
+    return pages | _blind_pages(root)
+
+
+def _blind_pages(root: Path) -> dict[str, str]:
+    """Return README, the page of the blind test and its CSV file."""
+    parts = ("files", "paired", "statistics", "convergence")
+    files, paired, statistics, convergence = (read_scores(root / BLIND / f"{n}.csv") for n in parts)
+    errors = accuracy.blind_errors(files, paired, statistics)
+    versions = " and ".join(sorted({*files["version"], *paired["version"], *statistics["version"]}))
+    misses = markdown(accuracy.largest_misses(errors, statistics))
+    blocks = {
+        "conditions": markdown(tables.blind_conditions()),
+        "accuracy": markdown(accuracy.accuracy_table(errors)),
+        "bias": markdown(accuracy.bias_table(errors)),
+        "misses": f"{misses}\n\n{accuracy.warning_rates(errors, statistics)}",
+        "paired": tables.simulation_headline(paired),
+        "statistics": tables.simulation_headline(statistics),
+        "convergence": markdown(accuracy.convergence_table(convergence)),
+    }
+    blocks = {name: with_version(content, versions) for name, content in blocks.items()}
+    summary = with_version(markdown(accuracy.readme_accuracy(errors)), versions)
+    return {
+        "README.md": _with_blocks(root / "README.md", {"accuracy": summary}),
+        _BLIND_PAGE: _with_blocks(root / _BLIND_PAGE, blocks),
+        "docs/validation/blind.csv": table_csv(accuracy.error_table(errors)),
+    }
+
+
+def _with_blocks(page: Path, blocks: dict[str, str]) -> str:
+    text = page.read_text(encoding="utf-8")
+    for name, content in blocks.items():
+        text = replace_block(text, name, content, "scorecard")
+    return text
 
 
 def _case_section(case: CaseScore) -> Section:

@@ -11,6 +11,7 @@ from fowtio.alerts import with_count
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
 from validation.tools.scorecard.accuracy import design_channels
+from validation.tools.scorecard.draw import draw_blind_cases
 from validation.tools.scorecard.references import CHANNELS
 from validation.tools.scorecard.score import (
     GROSS_ERROR,
@@ -137,6 +138,29 @@ def conditions(cases: Sequence[CaseScore]) -> Table:
             "Records [s]",
         ),
         rows=tuple(_conditions(case) for case in cases),
+    )
+
+
+def blind_conditions() -> Table:
+    """List the main conditions that the seed of the blind test gives."""
+    rows = (
+        (
+            f"{floater}_{row['name']}",
+            *(row[key] for key in ("turbine", "wind_speed", "significant_height", "peak_period")),
+            *np.degrees([row["wind_heading"], row["heading"], row["yaw_error"]]),
+            row["current"],
+        )
+        for floater, drawn in sorted(draw_blind_cases().items())
+        for row in drawn
+    )
+    return Table(
+        name="conditions",
+        title="Load cases",
+        columns=columns(
+            "Load case | Rotor | Wind [m/s:.0f] | Hs [m:.1f] | Tp [s:.1f] | Wind dir. [deg:.0f]",
+            "Wave dir. [deg:.0f] | Yaw error [deg:.0f] | Current [m/s:.1f]",
+        ),
+        rows=tuple(rows),
     )
 
 
