@@ -1,5 +1,6 @@
 # make demo: analyse, validate and export the bundled example.  make test: all checks and tests.  Both install what they need.
 PYTHON ?= python3
+OLDEST_PYTHON ?= python3.11
 VENV ?= .venv
 BIN = $(VENV)/bin
 INSTALL = $(BIN)/python validation/tools/install.py
@@ -114,9 +115,11 @@ lock:
 	build/lock/bin/uv pip compile pyproject.toml --quiet --all-extras --universal --python-version 3.11 \
 	    --no-annotate --custom-compile-command "make lock" -o requirements.lock $(if $(UPGRADE),--upgrade)
 
-# The oldest dependencies that pyproject.toml allows, in an environment of their own
+# The oldest Python and dependencies that pyproject.toml allows; the latter have no wheels for a recent Python.
 oldest:
-	$(PYTHON) -m venv build/oldest
+	$(if $(shell command -v $(OLDEST_PYTHON)),,$(error The oldest dependencies need $(OLDEST_PYTHON), which is \
+	    not on PATH. Install it, or give its path: make $(MAKECMDGOALS) OLDEST_PYTHON=/path/to/python3.11))
+	$(OLDEST_PYTHON) -m venv --clear build/oldest
 	sed -n '/^dependencies/,/^]/s/.*"\(.*\)>=\(.*\)",/\1==\2/p' pyproject.toml > build/oldest.txt
 	build/oldest/bin/pip install --quiet -c build/oldest.txt . pytest hypothesis fmpy
 	build/oldest/bin/pytest tests/fowtio/study tests/fowtio/report tests/model/system/test_solve.py tests/fowtio/cli/test_terminal.py \
