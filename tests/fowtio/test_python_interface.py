@@ -62,6 +62,18 @@ def test_results_are_compared_in_memory(spar, taut):
     assert second.periods["surge"] < first.periods["surge"]
 
 
+def test_results_show_their_numbers_in_the_console_and_in_notebooks(spar, taut):
+    statistics = taut[0].statistics
+    std = f"{statistics['PtfmHeave'].std:.4g}"
+    assert list(statistics) == list(statistics.names)
+    for shown in (repr(statistics), statistics._repr_html_(), repr(statistics["PtfmHeave"])):
+        assert std in shown
+    assert "PtfmHeave" in repr(taut.statistics)
+    comparison = fowtio.compare({"first": taut, "second": taut})
+    assert f"{comparison.sources[0].periods['heave']:.3g}" in comparison._repr_html_()
+    assert taut[0].plot.psd("PtfmHeave")._repr_png_().startswith(b"\x89PNG")
+
+
 @pytest.mark.parametrize(
     ("call", "message"),
     [

@@ -226,7 +226,7 @@ def _hawc(source: InputFile, height: float, duration: float) -> HubWind:
 
 
 def _user(source: InputFile, height: float, duration: float) -> HubWind:
-    raise source.error("WindType", "steady wind or a file", "a routine")
+    raise source.error("WindType", "a WindType of steady wind or a file", "a user's routine")
 
 
 def _bladed_native(source: InputFile, height: float, duration: float) -> HubWind:

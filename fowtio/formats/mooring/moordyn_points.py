@@ -1,8 +1,8 @@
 """The points, rods and bodies of a MoorDyn file, all as points of a mooring system.
 
 A free rod is a rigid row of points that carry its mass, volume, drag and added mass. A free body
-has one point for its volume and drag, and six for its mass and inertia. A rod without segments is
-a single point, which transmits the bending moment between cables if it is free.
+has one point for its drag and added mass, and six for its mass, inertia and volume. A rod without
+segments is a single point, which transmits the bending moment between cables if it is free.
 """
 
 from __future__ import annotations
@@ -261,7 +261,7 @@ class _Reader:
         ]
 
     def free_body(self, i: int, row: list[str]) -> None:
-        """Add the free body of line `i`: one point for its hydrodynamics, and six point masses."""
+        """Add the free body of line `i`: one point for drag and added mass, and six masses."""
         self.file.require_columns(i, row, 14, "14 columns of a free body")
         carrier = self.bodies[row[0]]
         mass_text, centre_text, inertia_text, volume_text, drag_text, added_text = row[8:14]
@@ -282,12 +282,13 @@ class _Reader:
         to_pair = np.array([[0.5, 0.5, 0.0], [0.0, 0.0, 1.0]])
         loads = {"drag": to_pair @ drag, "added_mass": self.density * volume * to_pair @ added}
         name = f"Body{row[0]}"
-        self.points.add(name, carrier, np.zeros(3), volume=volume, axis=carrier.turn[:, 2], **loads)
+        self.points.add(name, carrier, np.zeros(3), axis=carrier.turn[:, 2], **loads)
 
         # Masses of m/6 at ±arm on each axis reproduce the inertia: m arm² / 3 = ∫ x² dm.
+        # They share the volume too, because MoorDyn applies the buoyancy at the centre of mass.
         arms = np.diag(np.sqrt(3 * np.maximum(second_moments, 0.0) / (mass or 1.0)))
         for k, arm in enumerate([*arms, *-arms], 1):
-            self.points.add(f"{name}.{k}", carrier, centre + arm, mass=mass / 6)
+            self.points.add(f"{name}.{k}", carrier, centre + arm, mass=mass / 6, volume=volume / 6)
 
     def components(self, i: int, text: str, layouts: dict[int, list[Any]]) -> np.ndarray:
         """Return x, y and z from values between bars; `layouts` holds their indices by count."""

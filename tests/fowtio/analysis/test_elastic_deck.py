@@ -12,7 +12,7 @@ from fowtio.errors import CaseError, FormatError
 from fowtio.formats.deck.hydro import deck_bodies, deck_hydro
 from fowtio.formats.openfast.edit import set_values
 from model.hydro.coefficients import excitation_at
-from tests.support import SEARCHES, potential_cases
+from tests.support import SEARCHES, deck_builder, potential_cases
 from validation.scripts import elastic_hull
 from validation.scripts.elastic_hull import CASE, DECK, GOVERNING
 
@@ -93,6 +93,22 @@ def test_a_very_stiff_frame_gives_the_rigid_results(model):
     assert rigid.hull is None
     one, other = (fowtio.analyse(each)[0] for each in (rigid, stiffened(model)))
     assert other.point.modes.frequency[:8] == pytest.approx(one.point.modes.frequency, rel=1e-3)
+    assert_same_statistics(one.statistics, other.statistics, 0.005)
+
+
+@pytest.mark.extended
+def test_a_tower_damper_acts_on_a_very_stiff_frame_as_on_a_rigid_hull(tmp_path):
+    """The damper of 20 t is tuned to the tower's mode."""
+    deck = shutil.copytree(DECK.parent, tmp_path / "input") / DECK.name
+    damper = deck_builder.damper_text(
+        free="x", place=(0.0, 0.0, 70.0), masses=(2e4, 0.0, 0.0), stiffness=1.4e5, damping=1e4
+    )
+    deck_builder.add_control(deck, tower={"tmd.dat": damper})
+    elastic = fowtio.build(deck)
+    rigid = fowtio.build(with_options(elastic.source.study, hull_modes=0))
+    one, other = (fowtio.analyse(each)[0] for each in (rigid, stiffened(elastic)))
+    assert {"damper1_x", "hull1"} <= set(other.point.system.dofs)
+    assert other.point.modes.frequency[:9] == pytest.approx(one.point.modes.frequency, rel=1e-3)
     assert_same_statistics(one.statistics, other.statistics, 0.005)
 
 

@@ -121,6 +121,17 @@ def test_forces_of_members_for_a_file_that_is_missing(folder):
         assert read.statistics.std[k] == pytest.approx(estimated.statistics.std[k], rel=0.01)
 
 
+def test_the_members_take_the_mean_surge_force_of_a_file(folder):
+    """The file has no pitch moment, which the members therefore supply."""
+    samples.set_value(folder / "HydroDyn.dat", "DiffQTF", "0")
+    samples.set_value(folder / "HydroDyn.dat", "NewmanApp", "8")
+    drift = solved(folder, "members")[1].drift
+    (mean,) = drift.mean
+    in_file = (drift.omega > OMEGA[1]) & (drift.omega < OMEGA[-2])
+    assert mean[in_file, 0] == pytest.approx(DRIFT * 1025 * 9.80665)
+    assert np.all(mean[in_file, 4] != 0)
+
+
 @pytest.mark.parametrize(("study", "error"), [("mit_tlp/tlp", 1e-3), ("oc4_deepcwind/oc4", 0.04)])
 def test_tensions_of_a_floater_that_is_pushed_aside(study, error):
     """By 2 m against the equilibrium with exact catenaries; tension legs pull the hull down.

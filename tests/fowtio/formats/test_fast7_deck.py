@@ -150,6 +150,13 @@ def test_an_error_names_the_line_of_fast7(deck, file, name, value):
     assert name in path.read_text().splitlines()[error.value.line - 1]
 
 
+def test_a_note_names_the_line_of_fast7(deck):
+    change(path := deck.with_name("platform.dat"), "PtfmYDOF", "False")
+    (note,) = (note for note in read_deck(deck).elastodyn.notes if "PtfmYDOF" in str(note))
+    assert note.path == path
+    assert "PtfmYDOF" in path.read_text().splitlines()[note.line - 1]
+
+
 def test_openfast_is_not_run_on_it(deck, cli, tmp_path):
     found = cli("openfast", deck, "-o", tmp_path / "runs")
     assert found.code == 1

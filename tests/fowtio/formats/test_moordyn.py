@@ -119,6 +119,69 @@ ID  RodType  Attachment  Xa  Ya  Za  Xb  Yb  Zb  NumSegs  RodOutputs
         mooring(tmp_path, text.replace("stub     Coupled", "stub     Free"))
 
 
+BUOY = """--- MoorDyn ---
+A tethered buoy, which tilts because its centre of mass is off its axis
+--- LINE TYPES ---
+Name Diam MassDen EA BA EI Cd Ca CdAx CaAx
+(-) (m) (kg/m) (N) (N-s) (-) (-) (-) (-) (-)
+wire 0.1 30 1e7 -1 0 1.2 1 0.2 0
+--- BODIES ---
+ID Attachment X0 Y0 Z0 r0 p0 y0 Mass CG I Volume CdA Ca
+(#) (-) (m) (m) (m) (deg) (deg) (deg) (kg) (m) (kg-m^2) (m^3) (m^2) (-)
+1 Free 0 0 -50 0 0 0 1e4 1.5|0|-0.5 3e4|4e4|5e4 30 8|12|6 0.5
+--- POINTS ---
+ID Type X Y Z M V CdA Ca
+(-) (-) (m) (m) (m) (kg) (m^3) (m^2) (-)
+1 Fixed 0 0 -100 0 0 0 0
+2 Body1 0 0 -2 0 0 0 0
+3 Body1 0 0 1 0 0 0 0
+4 Coupled 50 0 -20 0 0 0 0
+--- LINES ---
+ID LineType AttachA AttachB UnstrLen NumSegs Outputs
+(-) (-) (-) (-) (m) (-) (-)
+1 wire 1 2 47 10 -
+2 wire 3 4 54 10 -
+--- OPTIONS ---
+0.002 dtM
+100 WtrDpth
+200 TmaxIC
+1e-5 threshIC
+--- END ---
+"""
+
+
+def test_a_free_body_has_the_mass_inertia_and_drag_of_its_row(tmp_path):
+    system = mooring(tmp_path, BUOY)
+    mass, centre = system.point_mass, np.array([1.5, 0.0, -50.5])
+    arms = system.position - centre
+    inertia = mass @ (arms**2).sum(axis=1) * np.eye(3) - (mass * arms.T) @ arms
+    assert mass.sum() == pytest.approx(1e4)
+    assert mass @ arms == pytest.approx(np.zeros(3), abs=1e-6)  # rounding
+    assert inertia == pytest.approx(np.diag([3e4, 4e4, 5e4]), abs=1e-6)
+    assert system.point_drag.sum(axis=0) == pytest.approx([10, 6])
+    assert system.point_added_mass.sum(axis=0) == pytest.approx([0.5 * 1025 * 30] * 2)
+
+
+def test_a_free_body_rests_where_moordyn_puts_it(tmp_path):
+    """The values are those of moordyn_driver of OpenFAST 5.0.0 after 40 s, with 10 segments a line.
+
+    They still creep by 2 mm and 0.1 % in the next six minutes.
+    """
+    state = mooring_state(mooring(tmp_path, BUOY), np.zeros(6))
+    on_body = [[6.5966, 0.0, -52.4479], [5.0062, 0.0, -49.9042]]
+    np.testing.assert_allclose(state.point_position[1:3], on_body, atol=0.005)
+    np.testing.assert_allclose(state.fairlead_tension, [219378, 38955], rtol=0.002)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "words"),
+    [("3e4|4e4|5e4", "1e4|1e4|5e4", "sum of the others"), ("1.5|0|-0.5", "1.5|0", "1 or 3 values")],
+)
+def test_an_impossible_free_body_is_refused_with_its_line(tmp_path, old, new, words):
+    with pytest.raises(FormatError, match=f"line 10.*{words}"):
+        mooring(tmp_path, BUOY.replace(old, new))
+
+
 @pytest.mark.extended
 def test_tabulated_stiffness(tmp_path):
     """A straight table is a constant stiffness; a bent one is followed at any offset."""

@@ -11,7 +11,7 @@ from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from model.hydro.qtf import QTF
 from tests.support import openfast_samples as samples
 from tests.support.hydro_samples import put, synthetic
-from tests.support.hydro_writers import lis_text, qtf_text
+from tests.support.hydro_writers import ah1_text, lis_text, qtf_text
 from tests.support.qtf_samples import polar
 
 PERIODS = (12.0, 9.0, 6.0)
@@ -102,7 +102,8 @@ def test_wrong_choices_are_refused(fst):
         deck_drift(read_deck(fst))
 
 
-def test_aqwa_forces_about_the_origin(fst, tmp_path):
+@pytest.mark.parametrize(("name", "text"), [("body.LIS", lis_text), ("body.AH1", ah1_text)])
+def test_aqwa_forces_about_the_origin(tmp_path, name, text):
     """A surge force at the centre of gravity, 8 m below the origin, has a moment about the
     origin.
     """
@@ -112,7 +113,7 @@ def test_aqwa_forces_about_the_origin(fst, tmp_path):
     assert np.allclose(read_aqwa_qtf(path).difference, values)
     with pytest.raises(FormatError, match=r"body\.LIS or body\.AH1"):
         file_forces(path, synthetic(), "full", {}, None)[0]
-    put(tmp_path / "body.LIS", lis_text(synthetic(), centre=(0.0, 0.0, -8.0)))
+    put(tmp_path / name, text(synthetic(), centre=(0.0, 0.0, -8.0)))
     drift = file_forces(path, synthetic(), "full", {}, None)[0]
     assert np.allclose(drift.transfer[..., 4], -8 * values[..., 0])
     with pytest.raises(FormatError, match="18 blocks"):

@@ -25,6 +25,8 @@ from model.hydro.strip.inertia import inertia_elements
 from model.hydro.strip.members import Joint, Members, StripMember
 from model.loads.channels import channel_response
 from model.loads.members import MemberLoads
+from model.sizing import families
+from model.sizing.frame import hull_with_frame
 from model.system.assemble import assemble, equilibrium, natural_modes
 from model.system.response import solve
 from model.turbine.structure.contributions import hydrostatic_contribution, platform_contribution
@@ -85,6 +87,20 @@ def test_a_loose_member_is_named():
     joints = np.vstack([frame.joints, frame.joints + 3])
     with pytest.raises(ValueError, match="member 7"):
         _ = replace(frame, joints=joints, beams=(*frame.beams, loose)).mesh
+
+
+def test_the_braces_of_a_designed_hull_are_linked_to_the_axes_of_its_columns():
+    hull = families.oc4()
+    frame = hull_with_frame(hull, 13.473e6, base_height=10.0).frame
+    rigid = (beam for beam in frame.beams if np.isinf(beam.sections[0].rigidity).all())
+    links = [frame.joints[list(beam.joints)] for beam in rigid]
+    columns = np.array([member.start[:2] for member in hull.members if member.upright])
+    assert len(links) == 2 * sum(not member.upright for member in hull.members)
+    for on_wall, on_axis in links:
+        assert np.linalg.norm(columns - on_axis[:2], axis=1).min() < 1e-5  # rounding of joints
+        # A link moves to an existing joint within a tenth of the diameter, which is at most 24 m.
+        assert abs(on_wall[2] - on_axis[2]) < 2.4
+    assert np.linalg.eigvalsh(frame.mesh.stiffness).min() > 0  # no member is loose
 
 
 def test_the_stress_around_a_tube_is_that_of_beam_theory():

@@ -7,8 +7,10 @@ import pytest
 
 from model import fourier
 from model.dynamics.excitation import input_spectra
+from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
+from model.hydro.drag.forces import SplashZoneDrag
 from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record, with_drift_of
@@ -122,6 +124,22 @@ def test_mean_drag_above_still_water(simple_body, plate):
     cube = 3 * np.sqrt(np.pi / 2) * (height / 4) ** 3  # mean of a³, Rayleigh's distribution
     mean, _ = fixed_column(simple_body, plate, sea)
     assert mean == pytest.approx(4 / (3 * np.pi) * omega**2 * cube, rel=0.01)  # the band's width
+
+
+def test_mean_drag_above_still_water_in_time(plate):
+    """The same closed form for a regular wave. A column that follows the water feels no drag."""
+    surface = SurfaceDrag(members=plate(1.0, axial=False), depth=np.inf, gravity=9.81)
+    waves = np.zeros((400, 1), complex)
+    waves[3] = 1.0
+    record = PeriodicRecord(90.0, np.zeros(1), waves)
+    omega, amplitude = record.omega[3], record.series(waves).max()
+    drag = SplashZoneDrag(surface).in_time(record, np.zeros(6), None)
+
+    mean = record.series(drag.residual(np.zeros((400, 6), complex))).mean(axis=0)
+    # The instants of the record sample |u|, whose kink leaves a small error.
+    assert mean[0] == pytest.approx(4 / (3 * np.pi) * omega**2 * amplitude**3, rel=1e-3)
+    with_the_water = -1j * waves * np.eye(6)[0]
+    assert np.abs(drag.residual(with_the_water)).max() < 1e-9 * mean[0]
 
 
 def test_slow_drag_above_still_water(simple_body, plate):
