@@ -216,8 +216,8 @@ def loads(
     factors and strengths. The manual's page "Design criteria and load cases" lists them, with the
     options that replace them for one run, and further options for records and clusters.
 
-    The exit status is 3 if a load case has an error, or if you state a design life or a limit and
-    the design fails.
+    The exit status is 3 if a load case has an error, or if the design fails and you have stated a
+    limit, the life, the frequency margin, or the strength of tower or members.
     """
     from joblib import cpu_count
 
@@ -276,10 +276,7 @@ def loads(
     )
 
     with recording() as record:  # the study and the tables can name further files
-        study = load(case)
-        # An option prevails over the study even if it has the default value.
-        basis = {name: given.get(name, value) for name, value in study.design_basis.items()}
-        model = build(replace(study, design_basis=basis))
+        model = build(load(case))
         site_data = None if site is None else load_site(site)
         table_cases = read_cases(
             cases or [],
@@ -329,8 +326,7 @@ def loads(
         document = with_handover(document, hand_over(lifetime, work), folder)
 
     # Without any requirement of the user, the command only computes loads and checks nothing.
-    has_requirement = life or "years" in basis or lifetime.settings.given_limits
-    if lifetime.verdict.result == FAILED and has_requirement:
+    if lifetime.verdict.result == FAILED and lifetime.settings.has_requirement:
         document = replace(document, passed=False)
     document = write_document(document, folder, figures=figures, images=images, pdf=pdf)
     remove_files(unfinished, "?" * 32 + ".npz")  # partial results, named by their input keys

@@ -11,7 +11,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_cases import EXTRAPOLATED, NORMAL, UNKNOWN_IN_SHUTDOWN, is_extrapolated
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
-from fowtio.lifetime.moorings.settings import MooringSettings
+from fowtio.lifetime.moorings.settings import ULS_FACTORS
 from fowtio.report.quantities import LOAD_UNITS
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
@@ -101,7 +101,7 @@ def design_loads(
     loads: LoadTable,
     return_period: float = 50.0,
     *,
-    mooring_factors: tuple[float, float] = MooringSettings.uls_factors,
+    mooring_factors: tuple[float, float] = ULS_FACTORS,
 ) -> DesignLoads:
     """Return the lifetime DELs and the factored extremes of all channels in a table of load cases.
 

@@ -8,11 +8,12 @@ References
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from typing import Any
 
 from fowtio.errors import ModelError
-from fowtio.lifetime.moorings.settings import MooringSettings
+from fowtio.lifetime.moorings.settings import MooringSettings, unless_stated
 from fowtio.study.line_strength import require_positive
-from fowtio.study.study_file import MAX_STRENGTH, Study
+from fowtio.study.study_file import DESIGN_BASIS, MAX_STRENGTH, Study
 from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.sn_curves import sn_curve
@@ -24,13 +25,15 @@ _POSITIVE = (
     *("design_factor", "concentration", "tower_strength"),
     *("member_concentration", "member_strength"),
 )
+_REQUIREMENTS = "years", "frequency_margin", "tower_strength", "member_strength"
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class FatigueSettings(MooringSettings):
     """Settings of the fatigue analysis, the mooring checks and the design verdict.
 
-    An attribute that has its default takes the value of the study's design basis, if there is one.
+    A limit, curve, factor or strength that you do not give is that of the study's design basis, or
+    else the default that the manual lists for the study file.
 
     Attributes
     ----------
@@ -90,16 +93,16 @@ class FatigueSettings(MooringSettings):
         A number is not positive, a dimension is not in metres, or a name is not known.
     """
 
-    frequency_margin: float = REQUIRED_MARGIN
-    detail: str = "D"
-    environment: str = "air"
-    design_factor: float = 3.0
+    frequency_margin: float = unless_stated(REQUIRED_MARGIN)
+    detail: str = unless_stated("D")
+    environment: str = unless_stated("air")
+    design_factor: float = unless_stated(3.0)
     section: TubeSection | None = None
     concentration: float | None = None
     thesis_weld: bool = False
     tower_strength: float | None = None
     member_concentration: float | None = None
-    member_strength: float = YIELD_STRENGTH / 1.15
+    member_strength: float = unless_stated(YIELD_STRENGTH / 1.15)
     points: int = 36
     method: str = RAINFLOW
     tolerance: float = 0.01
@@ -136,8 +139,19 @@ class FatigueSettings(MooringSettings):
         if self.method not in known:
             raise ModelError(f"unknown method {self.method!r}; use one of {', '.join(known)}")
 
+    @property
+    def design_basis(self) -> dict[str, Any]:
+        """The limits that are given, and all other entries of a study's design basis."""
+        return self.given_limits | {value.key: getattr(self, value.key) for value in DESIGN_BASIS}
+
+    @property
+    def has_requirement(self) -> bool:
+        """Whether the user states a limit of any criterion, such as the life or a strength."""
+        return bool(self.given_limits) or any(map(self.is_stated, _REQUIREMENTS))
+
     def with_basis_of(self, study: Study) -> FatigueSettings:
-        """Return the settings with the study's limits and design basis in place of defaults."""
-        stated = {**study.limits.given_limits, **study.design_basis}
-        unset = (name for name in stated if getattr(self, name) == getattr(FatigueSettings, name))
-        return replace(self, **{name: stated[name] for name in unset})
+        """Return the settings with the study's limits and design basis where they state none."""
+        of_study = {**study.limits.given_limits, **study.design_basis}
+        adopted = {name: value for name, value in of_study.items() if not self.is_stated(name)}
+        filled = {name: value for name, value in self._filled.items() if name not in adopted}
+        return replace(self, **adopted, _filled=filled)

@@ -25,8 +25,8 @@ _FACTORS = {
     "uls_factors": "Factors on mean and dynamic tension, intact (ULS)",
     "als_factors": "Factors on mean and dynamic tension, one line broken (ALS)",
     "capacity_factor": "Characteristic strength over MBL",
-    "mooring_factor": "Design fatigue factor of chain and wire",
-    "rope_factor": "Design fatigue factor of fibre ropes",
+    "mooring_factor": "Design fatigue factor of chain and wire without their own",
+    "rope_factor": "Design fatigue factor of fibre ropes without their own",
 }
 
 

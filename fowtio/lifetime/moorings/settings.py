@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field, fields
+from math import isfinite
 from pathlib import Path
+from typing import Any
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
@@ -21,33 +24,51 @@ SOURCES = {
     "rope_factor": "DNV-OS-E301",
 }
 """Of the default factors."""
+ULS_FACTORS = (1.3, 1.75)
+
+
+def unless_stated(default: Any) -> Any:
+    """Return a field of the design basis; the `default` holds if nobody states a value."""
+    return field(default=None, metadata={"default": default})
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class MooringSettings(DesignLimits):
     """Limits and settings of the mooring checks; `FatigueSettings` describes them."""
 
-    years: float = 25.0
+    years: float = unless_stated(25.0)
     mooring: str | None = None
     mooring_diameter: float | None = None
     line_strength: tuple[LineSpecification, ...] = ()
-    uls_factors: tuple[float, float] = (1.3, 1.75)
-    als_factors: tuple[float, float] = (1.0, 1.1)
-    capacity_factor: float = 0.95
-    mooring_factor: float = 5.0
-    rope_factor: float = 60.0
+    uls_factors: tuple[float, float] = unless_stated(ULS_FACTORS)
+    als_factors: tuple[float, float] = unless_stated((1.0, 1.1))
+    capacity_factor: float = unless_stated(0.95)
+    mooring_factor: float = unless_stated(5.0)
+    rope_factor: float = unless_stated(60.0)
     broken_lines: str = "none"
+    # The defaults that were filled in. As a field, they survive `dataclasses.replace`.
+    _filled: Mapping[str, Any] = field(default_factory=dict, repr=False)
 
     def __post_init__(self) -> None:
+        defaults = {
+            item.name: item.metadata["default"]
+            for item in fields(self)
+            if "default" in item.metadata and getattr(self, item.name) is None
+        }
+        for name, value in {**defaults, "_filled": {**self._filled, **defaults}}.items():
+            object.__setattr__(self, name, value)  # the dataclass is frozen
+
         factor_names = "capacity_factor", "mooring_factor", "rope_factor"
         # A negative limit of the air gap allows crests above the deck.
         limits = (name for name in self.given_limits if name != "air_gap_limit")
         for name in (*factor_names, "mooring_diameter", *limits):
             require_positive(name, getattr(self, name))
+        if not isfinite(self.air_gap_limit or 0.0):
+            raise ModelError(f"the air gap limit is {self.air_gap_limit}; it must be a number")
         for name in ("uls_factors", "als_factors"):
             factors = tuple(getattr(self, name))
-            object.__setattr__(self, name, factors)  # the dataclass is frozen
-            if len(factors) != 2 or not min(factors) > 0:
+            object.__setattr__(self, name, factors)
+            if len(factors) != 2 or not all(factor > 0 for factor in factors):
                 raise ModelError(
                     f"the {name[:3].upper()} factors are {factors}; give two positive numbers, on "
                     "the mean and on the dynamic tension"
@@ -62,10 +83,13 @@ class MooringSettings(DesignLimits):
         """What holds for every line that `line_strength` does not name."""
         return LineSpecification(lines=(), component=self.mooring, diameter=self.mooring_diameter)
 
+    def is_stated(self, name: str) -> bool:
+        """Return whether the user gave an entry of the design basis, even if it is the default."""
+        return getattr(self, name) != self._filled.get(name)
+
     def source(self, name: str) -> str:
         """Return where the value of a factor comes from."""
-        is_default = getattr(self, name) == getattr(MooringSettings, name)
-        return SOURCES[name] if is_default else "given by the user"
+        return "given by the user" if self.is_stated(name) else SOURCES[name]
 
 
 STRENGTH_FILE = Schema(

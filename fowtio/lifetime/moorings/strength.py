@@ -73,7 +73,7 @@ def line_strengths(
 ) -> tuple[LineStrength, ...]:
     """Return the strength of all lines other than power cables.
 
-    The `settings` take precedence over the rows `of_study`.
+    The `settings` take precedence over the rows `of_study`, value by value.
 
     Raises
     ------
@@ -83,10 +83,6 @@ def line_strengths(
     """
     lines = {str(system.line_names[k]): int(k) for k in np.flatnonzero(~power_cables(system))}
     specified = _by_line(settings.line_strength, lines)
-    if not (settings.mooring or settings.mooring_diameter):
-        for name, row in _by_line(of_study, lines).items():
-            credible = _credible(row, float(system.mass_per_length[lines[name]]))
-            specified[name] = _completed(specified.get(name, credible), credible)
 
     # Guess the component of each line from its properties in the mooring file.
     properties = system.mass_per_length, system.diameter, system.axial_stiffness
@@ -101,9 +97,13 @@ def line_strengths(
             "--mooring and --mooring-diameter apply to all lines, but these moorings have both "
             "fibre ropes and steel; give each kind its row in a table (--strength)"
         )
+
+    rows = {name: specified.get(name, settings.all_lines) for name in lines}
+    for name, row in _by_line(of_study, lines).items():
+        credible = _credible(row, float(system.mass_per_length[lines[name]]))
+        rows[name] = _completed(rows[name], credible)
     return tuple(
-        _strength(system, k, guessed[name], specified.get(name, settings.all_lines), settings)
-        for name, k in lines.items()
+        _strength(system, k, guessed[name], rows[name], settings) for name, k in lines.items()
     )
 
 
@@ -134,16 +134,14 @@ def _credible(row: LineSpecification, mass_per_length: float) -> LineSpecificati
 
 
 def _completed(row: LineSpecification, of_study: LineSpecification) -> LineSpecification:
-    """Return a row with the study's line, if it gives only a fatigue curve or factor."""
-    if row.component or row.diameter or row.breaking_load:
+    """Return a row with the study's values where it gives none, unless it has another component."""
+    if row.component and of_study.component not in (None, row.component):
         return row
-    return replace(
-        row,
-        component=of_study.component,
-        diameter=of_study.diameter,
-        breaking_load=of_study.breaking_load,
-        corrosion=of_study.corrosion if row.corrosion is None else row.corrosion,
-    )
+    if row.diameter not in (None, of_study.diameter):  # the study's MBL is that of its own diameter
+        of_study = replace(of_study, breaking_load=None)
+    missing = {name: getattr(of_study, name) for name, value in vars(row).items() if value is None}
+    has_own_source = row.breaking_load or row.slope
+    return replace(row, **missing, source=row.source if has_own_source else of_study.source)
 
 
 def strength_alerts(system: MooringSystem, rows: Sequence[LineSpecification]) -> tuple[Alert, ...]:

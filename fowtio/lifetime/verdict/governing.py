@@ -22,10 +22,11 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.report.quantities import LOAD_UNITS
+from fowtio.study.study_file import DESIGN_BASIS
 
 _FACTORS = (
     *("design_factor", "mooring_factor", "rope_factor", "concentration"),
-    *("uls_factors", "als_factors"),
+    *("member_concentration", "uls_factors", "als_factors"),
 )
 
 
@@ -103,7 +104,8 @@ def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
     unsafe_factors = [name for name in _FACTORS if np.min(getattr(settings, name) or 1) < 1]
     if settings.capacity_factor > 1:
         unsafe_factors.append("capacity_factor")
-    causes = [f"--{name.replace('_', '-')} is {getattr(settings, name)}" for name in unsafe_factors]
+    unsafe_entries = (value for value in DESIGN_BASIS if value.key in unsafe_factors)
+    causes = [f"{value.name} is {getattr(settings, value.key)}" for value in unsafe_entries]
     reduced = [case for case in cases if 0 < case.safety < 1]
     if reduced:
         causes.append(f"Safety is below 1 in {listed_cases(reduced)}")

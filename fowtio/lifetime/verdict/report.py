@@ -287,6 +287,7 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         "case": study.source.path,
         "site": study.site.path if study.site else None,
         "settings": study.loads.settings,
+        "design_basis": study.settings.design_basis,
         "life_years": study.tower.years,
         "equivalent_cycles": study.seconds.sum(),
         "design_factor": study.settings.design_factor,
@@ -366,6 +367,7 @@ def _moorings(study: FatigueStudy) -> dict:
 _EXTREME_KEYS = ("section", "channel", "kind", "value", "design_case", "contemporaneous")
 _UNITS = {
     "annual_energy": "J",
+    "design_basis": "SI, with the life in years and the frequency margin as a fraction",
     "stability": "angles in rad, and moments in N m",
     "extreme_table": "that of each channel",
     "by_wind_speed": "that of each channel; wind speed in m/s, and hours per year",

@@ -71,6 +71,8 @@ def basis_table(study: LifetimeLoads) -> Table:
     )
     if study.site or study.hindcast or EXTRAPOLATED in study.design.design_cases:
         rows = (("Return period", f"{study.return_period:g} years"), *rows)
+    if member_factor := study.settings.member_concentration:
+        rows += (("Stress concentration factor of the members", f"{member_factor:g}"),)
     hours = total_hours(cases)
     if hours:
         rows += (

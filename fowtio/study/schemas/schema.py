@@ -369,6 +369,21 @@ def _unknown(schema: Schema, contents: Contents, name: str, line: int | None) ->
     contents.problem(name, f"unknown name {name}; {hint}", line)
 
 
+def _unreadable(items: Mapping, contents: Contents, text: str, line: int, ended: bool) -> None:
+    """Report a line that looks like an input but is not read; below END it may be a note."""
+    words = re.findall(r"[A-Za-z]\w*", text.partition(" - ")[0])
+    mentioned = (items.get(word.lower()) for word in words)
+    name = next((item.name for item in mentioned if isinstance(item, Value)), "")
+    begins_with_number = re.match(r"\s*[-+]?\.?\d", text)
+    if not (name or begins_with_number):
+        return
+    form = f"the value before the name {name}".rstrip()
+    if not ended:
+        contents.problem(name, f"write {form}, without a unit, '=' or any other sign", line)
+    elif re.search(r"\d", text):
+        log.warning(f"{contents.path}, line {line} is below END, and is ignored: {text.strip()}")
+
+
 def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
     """Return the line number and the text of every value and table, by lower-case name.
 
@@ -407,10 +422,8 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
             log.warning(f"{contents.path}, line {line}: {value_name} is no longer used; delete it.")
         elif named and not ended:
             _unknown(schema, contents, value_name, line)
-        elif cells and not ended:  # perhaps "Name = value" in place of "value Name"
-            name = cells[0].split("=")[0]
-            if isinstance(items.get(name.lower()), Value):
-                contents.problem(name, f"write the value before the name {name}, without '='", line)
+        elif cells:
+            _unreadable(items, contents, text, line, ended)
         line = rows[-1][0] + 1 if rows else line + 1  # below the last line of a table
     return given
 

@@ -346,7 +346,7 @@ def test_inflow_kinds(fst):
     samples.to_version(fst, 2)
     assert read_inflowwind(path).field == fst.parent / "wind" / "a.bts"
     samples.set_value(path, "WindType", "6")
-    with pytest.raises(FormatError, match="WindType.*routine"):
+    with pytest.raises(FormatError, match=r"WindType.*routine"):
         read_inflowwind(path).at_hub(90.0, 600.0)
     samples.set_value(path, "WindType", "9")
     with pytest.raises(FormatError, match="WindType"):

@@ -350,12 +350,13 @@ def test_unconservative_settings_are_named(oc4_folder, study):
     found = fatigue_study(
         replace(case, dofs=case.dofs[:6]),
         cases=[*year, replace(year[1], name="blank", hours=0)],
-        settings=FatigueSettings(concentration=0.5),
+        settings=FatigueSettings(concentration=0.5, member_concentration=0.8),
     )
     text = " ".join(
         a.message for a in found.alerts if a.code in ("safety_factor", "fatigue_assumption")
     )
-    assert re.search(r"--concentration is 0.5.*tower is rigid.*\(blank\)", text)
+    assert re.search(r"TowerSCF is 0.5.*tower is rigid.*\(blank\)", text)
+    assert "MemberSCF is 0.8" in text
     assert found.criteria["Tower fatigue life"].doubt == "no tower resonance"
 
 

@@ -104,6 +104,28 @@ def test_one_assumed_strength_prevents_a_pass(model, study):
     assert (row.where, row.result, row.doubt) == ("line 2, end B", "attention", "strength assumed")
 
 
+def test_an_option_replaces_only_its_own_values_of_the_study(model):
+    chain = {"component": "studless_chain", "diameter": 0.062}
+    of_study = LineSpecification(
+        lines=("1",), **chain, breaking_load=3e6, slope=3.0, constant=30.0, corrosion=0.4
+    )
+
+    def first_line(**options):
+        return line_strengths(model.mooring, FatigueSettings(**options), [of_study])[0]
+
+    stated = first_line()
+    factor = first_line(line_strength=(LineSpecification(lines=("1",), fatigue_factor=3.0),))
+    same = first_line(mooring="studless_chain", mooring_diameter=0.062)
+    for line in (factor, same):
+        assert (line.breaking_load, line.area) == (stated.breaking_load, stated.area)
+        assert line.curve.name == stated.curve.name
+    assert factor.fatigue_factor == 3
+    thicker = first_line(mooring_diameter=0.07)
+    assert thicker.strength_assumed
+    assert "10 mm of corrosion" in thicker.source
+    assert "corrosion" not in first_line(mooring="spiral_strand_wire").source
+
+
 def test_turbulence_as_a_fraction_allows_no_pass(model):
     misread = fowtio.fatigue_study(model, cases=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
     assert misread.criteria["Line tension"].doubt == "no turbulence"

@@ -10,7 +10,7 @@ import pytest
 
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED
-from fowtio.errors import CaseError
+from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.tower import tower_stations
 from fowtio.study.study_file import DESIGN_BASIS
 from model.loads.fatigue import TubeSection, stress_moments
@@ -190,12 +190,42 @@ def study_with(basis, oc4_folder, tmp_path):
     return path
 
 
-def test_the_design_basis_of_a_study_replaces_only_defaults(oc4_folder, tmp_path):
+def test_the_design_basis_of_a_study_supplies_what_the_settings_omit(oc4_folder, tmp_path):
     basis = '30 Life\n"e" Detail\n300 TowerStrength\n"1.5 2.2" ULSFactors\n8 FrequencyMargin'
     study = fowtio.load(study_with(basis, oc4_folder, tmp_path))
     found = fowtio.FatigueSettings(years=20.0).with_basis_of(study)
     assert (found.years, found.detail, found.uls_factors) == (20.0, "E", (1.5, 2.2))
     assert (found.tower_strength, found.frequency_margin) == pytest.approx((3e8, 0.08))
+    # A value that is given prevails even if it is the default, also in a copy of the settings.
+    found = replace(fowtio.FatigueSettings(years=25.0, detail="D"), as_is=True).with_basis_of(study)
+    assert (found.years, found.detail, found.uls_factors) == (25.0, "D", (1.5, 2.2))
+
+
+@pytest.mark.parametrize(
+    ("line", "is_requirement"),
+    [("25 Life", True), ("150 TowerStrength", True), ("9 HeelLimit", True), ('"E" Detail', False)],
+)
+def test_a_stated_limit_is_a_requirement(oc4_folder, tmp_path, line, is_requirement):
+    study = fowtio.load(study_with(line, oc4_folder, tmp_path))
+    assert fowtio.FatigueSettings().with_basis_of(study).has_requirement == is_requirement
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["2 (deg) HeelLimit", "Life: 30", "3 HeelLimit! of the client", "10 design-factor", "Life 30"],
+)
+def test_a_malformed_line_is_not_ignored_silently(oc4_folder, tmp_path, line, caplog):
+    with pytest.raises(CaseError, match=r"line 4.*the value before the name"):
+        fowtio.load(study_with(line, oc4_folder, tmp_path))
+    fowtio.load(study_with(f"END\n{line}\nThis note is about the Deck.", oc4_folder, tmp_path))
+    assert "line 5 is below END" in caplog.text
+    assert "line 6" not in caplog.text
+
+
+@pytest.mark.parametrize("setting", [{"air_gap_limit": np.nan}, {"uls_factors": (1.3, np.nan)}])
+def test_a_setting_must_be_a_number(setting):
+    with pytest.raises(ModelError, match="nan"):
+        fowtio.FatigueSettings(**setting)
 
 
 @pytest.mark.parametrize("line", ['"1.5" ULSFactors', "3e8 TowerStrength", '"X" Detail', "0 Life"])
@@ -206,7 +236,7 @@ def test_a_wrong_design_basis_is_refused_with_its_line(oc4_folder, tmp_path, lin
 
 def test_the_manual_states_the_defaults_of_the_design_basis():
     for value in DESIGN_BASIS:
-        default = getattr(fowtio.FatigueSettings, value.key)
+        default = getattr(fowtio.FatigueSettings(), value.key)
         if default is not None and value.name != "MemberStrength":  # that is given as a quotient
             assert value.kind.read(value.help.partition("DEFAULT: ")[2], None) == default
 
@@ -219,6 +249,7 @@ def test_an_option_replaces_the_design_basis_even_by_a_default(cli, oc4_folder, 
     options = "--cases", table, "--design-factor", "3", "--as-is", "--no-figures", "--json"
     found = json.loads(cli("loads", study, *options, "-o", tmp_path / "out").out)
     assert (found["design_factor"], found["mooring_factor"]) == (3, 7)
+    assert (found["design_basis"]["years"], found["design_basis"]["design_factor"]) == (30, 3)
 
 
 @pytest.mark.extended
