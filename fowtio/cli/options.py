@@ -101,7 +101,7 @@ DECK_LIBRARIES = Annotated[
 ]
 DETAILS = Annotated[bool, typer.Option("--details", help="also print the notes and further tables")]
 QUIET = Annotated[
-    bool, typer.Option("--quiet", help="print no progress, nor a summary of written files")
+    bool, typer.Option("--quiet", help="print no progress, nor results that are in files")
 ]
 VERBOSE = Annotated[
     bool, typer.Option("--verbose", help="trace iterations; print tracebacks of internal errors")

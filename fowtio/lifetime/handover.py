@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -12,7 +13,7 @@ from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.lifetime.load_cases import within_turbine_data
+from fowtio.lifetime.load_cases import for_extremes, within_turbine_data
 from fowtio.lifetime.load_table import Failure, LoadTable, load_table
 from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.study import FatigueStudy
@@ -60,6 +61,8 @@ class Handover:
         Why OpenFAST cannot run these load cases, or why they do not stand for the lifetime.
     unsettled : tuple of str
         Names of the load cases that decide an open criterion.
+    basis : mapping
+        The entries of the design basis that the user has stated in place of the study's.
     """
 
     study: Study
@@ -70,6 +73,7 @@ class Handover:
     failed: tuple[Failure, ...]
     obstacles: tuple[str, ...] = ()
     unsettled: tuple[str, ...] = ()
+    basis: Mapping[str, Any] = field(default_factory=dict)
 
     def text(self, folder: Path) -> str:
         """Return the text of a study with these load cases, with paths valid from `folder`."""
@@ -80,11 +84,12 @@ class Handover:
             for case in self.cases
         ]
         if self.study.path.suffix.lower() == ".fst":  # a deck alone, without a study file to edit
-            values = {"deck": relative_path(self.study.path, folder), "cases": rows}
+            values = {"deck": relative_path(self.study.path, folder), "cases": rows, **self.basis}
             return text_by_schema(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
         file = EditedFile(STUDY_FILE, self.study.path, folder)
         for table in REFERENCE_TABLES:  # they name the original load cases
             file.remove(table)
+        file.set_values(self.basis)
         comments = "Hours are the weights of the lifetime damage.", *self.obstacles
         return file.with_table(LOAD_CASES, rows, comments)
 
@@ -113,7 +118,7 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
         new = _for_openfast(solved, [] if loads.model.closed_loop else loads.model.wind_speeds)
         if solved.more_seas or differences(solved, new):
             changed.append(case.name)
-        safety = (case.safety or 1.0) * (case in governs)
+        safety = for_extremes(case).safety * (case in governs)
         cases.append(replace(new, hours=hours.get(case, 0.0), safety=safety))
 
     if changed:
@@ -134,7 +139,19 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
         failed=table.failed if changed else (),
         obstacles=tuple(_obstacles(lifetime)),
         unsettled=tuple(case.name for case in _unsettled(lifetime)),
+        basis=_replaced_basis(lifetime),
     )
+
+
+def _replaced_basis(lifetime: FatigueStudy) -> dict[str, Any]:
+    """Return the entries of the design basis that options or settings gave, and not the study."""
+    settings, study = lifetime.settings, lifetime.source
+    of_study = {**study.limits.given_limits, **study.design_basis}
+    return {
+        name: value
+        for name, value in settings.design_basis.items()
+        if settings.is_stated(name) and value != of_study.get(name)
+    }
 
 
 def _obstacles(lifetime: FatigueStudy) -> Iterator[str]:

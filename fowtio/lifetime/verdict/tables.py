@@ -71,8 +71,10 @@ def basis_table(study: LifetimeLoads) -> Table:
     )
     if study.site or study.hindcast or EXTRAPOLATED in study.design.design_cases:
         rows = (("Return period", f"{study.return_period:g} years"), *rows)
-    if member_factor := study.settings.member_concentration:
-        rows += (("Stress concentration factor of the members", f"{member_factor:g}"),)
+    concentrations = study.settings.concentration, study.settings.member_concentration
+    for part, factor in zip(("tower", "members"), concentrations, strict=True):
+        if factor:
+            rows += ((f"Stress concentration factor of the {part}", f"{factor:g}"),)
     hours = total_hours(cases)
     if hours:
         rows += (

@@ -69,6 +69,7 @@ class EditedFile:
         old_folder = relative_path(path.parent, folder)
         self._schema = schema
         self._removed: set[int] = set()
+        self._added: list[str] = []  # lines below the title
 
         # `text` is token `index` of a line, and `value` its definition in the schema.
         def rebase_paths(value: Value, line: int, index: int, text: str) -> None:
@@ -114,10 +115,18 @@ class EditedFile:
         elif item.name.lower() in self._given:
             self._removed.add(self._given[item.name.lower()][0])
 
-    def with_values(self, values: Mapping[str, Any]) -> str:
-        """Return the text with further values and tables below the title; see `text_by_schema`."""
+    def set_values(self, values: Mapping[str, Any]) -> None:
+        """Put values and tables below the title, in place of the file's; see `text_by_schema`."""
+        for item in self._schema.items().values():
+            if item.key in values:
+                self.remove(item)
+        if values:
+            self._added += [*_sections(self._schema, values), "-" * 80]
+
+    def text(self) -> str:
+        """Return the text with all changes."""
         kept = [text for k, text in enumerate(self._lines, 1) if k not in self._removed]
-        return "\n".join([*kept[:2], *_sections(self._schema, values), "-" * 80, *kept[2:], ""])
+        return "\n".join([*kept[:2], *self._added, *kept[2:], ""])
 
     def with_table(
         self, table: TableSchema, rows: Sequence[Mapping], comments: Sequence[str]
@@ -134,7 +143,7 @@ class EditedFile:
         remaining = [(k, text) for k, text in enumerate(self._lines, 1) if k not in self._removed]
         before = [text for line, text in remaining if line <= start]
         after = [text for line, text in remaining if line > end]
-        return "\n".join([*before, *new, *after, ""])
+        return "\n".join([*before[:2], *self._added, *before[2:], *new, *after, ""])
 
     def _span(self, table: TableSchema) -> range:
         """Line numbers of a table with its title and comments; empty if the file lacks it."""

@@ -372,7 +372,8 @@ def _study_text(original: Study, values: dict[str, Any], folder: Path) -> str:
     for item in (load_cases.LOAD_CASES, *load_cases.NOISE_BAND, *REFERENCE_TABLES):
         if item.key != "channels":
             file.remove(item)
-    return file.with_values(values)
+    file.set_values(values)
+    return file.text()
 
 
 def _sea_columns(

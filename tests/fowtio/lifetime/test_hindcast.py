@@ -199,6 +199,28 @@ def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, c
     assert sum("AeroDyn" in text for text in selected.obstacles) == count
 
 
+@pytest.mark.extended
+def test_the_hand_over_keeps_the_design_basis_and_the_factor_of_a_fatigue_case(oc4, tmp_path):
+    deck = oc4.model.source.study.deck.as_posix()
+    text = f'--- FOWTIO STUDY FILE ---\nBasis\n"{deck}" Deck\n30 Life\n"E" Detail\n9 HeelLimit\n'
+    (study := tmp_path / "basis.fowt").write_text(text, encoding="utf-8")
+    options = {"years": 25.0, "heel_limit": np.radians(5.0), "uls_factors": (1.4, 2.0)}
+    fatigue = replace(oc4.named_case("storm"), hours=8766.0, safety=0.0)
+    mild_sea = replace(fatigue.sea, significant_height=1.0)
+    ultimate = replace(fatigue, name="mild", sea=mild_sea, hours=0.0, safety=1.1)
+    settings = fowtio.FatigueSettings(**options, as_is=True)
+    lifetime = fowtio.fatigue_study(
+        fowtio.load(study), cases=[fatigue, ultimate], settings=settings
+    )
+    (tmp_path / "handover.fowt").write_text(handover.hand_over(lifetime).text(tmp_path), "utf-8")
+
+    written = fowtio.load(tmp_path / "handover.fowt")
+    assert written.design_basis == {"years": 25.0, "detail": "E", "uls_factors": (1.4, 2.0)}
+    assert written.limits.heel_limit == pytest.approx(np.radians(5.0))
+    (storm,) = (case for case in written.cases if case.name == "storm")
+    assert storm.safety == 1.35  # of a normal design situation, as in the verdict
+
+
 def test_a_current_without_a_power_law_is_not_lost_in_the_hand_over(oc4, tmp_path):
     current = fowtio.Current(
         depth_independent=0.4, near_surface=0.3, near_surface_heading=np.pi / 2
