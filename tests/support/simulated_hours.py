@@ -5,6 +5,7 @@ change of the simulation, delete their files and run `python -m tests.support.si
 which simulates the hours that are missing.
 """
 
+from dataclasses import replace
 from pathlib import Path
 
 import fatpack
@@ -19,6 +20,7 @@ from model.loads.statistics import ESTIMATES
 from tests.support import DATA
 
 SEEDS = 16
+WIND_GRID = 17  # of both `run` and `simulate`, as in the scorecard
 CASES = {  # the study, and the index of its load case
     "rated": ("oc4_deepcwind/oc4_operating.fowt", 1),
     # The rotor idles at 0.004 rad/s, with a standard deviation of 0.036 rad/s.
@@ -30,7 +32,8 @@ def analysed(name: str):
     """Return the result of one of the `CASES`."""
     file, index = CASES[name]
     study = fowtio.load(case_folder() / file)
-    return fowtio.analyse(fowtio.build(study), [study.cases[index]], study.settings)[0]
+    settings = replace(study.settings, wind_grid=WIND_GRID)
+    return fowtio.analyse(fowtio.build(study), [study.cases[index]], settings)[0]
 
 
 def statistics_of_hour(result, record: np.ndarray) -> pd.DataFrame:

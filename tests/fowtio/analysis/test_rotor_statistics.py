@@ -164,8 +164,8 @@ def fail_beyond_limits(missed, inexact):
     reason="some means and four channels miss, above all the extremes of YawBrMxp; see"
     " docs/reference/limits.md",
 )
-def test_histories_in_operation_have_the_statistics(rated):
-    missed = missed_statistics(rated, stored_hours("rated"))
+def test_histories_in_operation_have_the_statistics():
+    missed = missed_statistics(analysed("rated"), stored_hours("rated"))
     fail_beyond_limits(missed, inexact={"NcIMUTAzs", "TwrBsFyt", "YawBrMxp", "RootMyb1"})
     assert not missed, pformat(missed)
 
