@@ -42,7 +42,7 @@ COMMANDS = {
     "simulate": "simulate {fmu} --duration 10 --no-figures -o {out}",
     "statespace": "statespace {study} --no-figures -o {out}",
     "fmu": "fmu {study} -o {out}/a.fmu",
-    "loads": "loads {oc4}/oc4.fowt --site fino1 --no-figures -o {out}",
+    "loads": "loads {oc4}/oc4.fowt --site fino1 --dlc 6.1 --as-is --no-figures -o {out}",
     "validate": "validate {reference} --no-quadratic-drag --no-figures -o {out}",
 }
 SLOW = ("fmu", "statespace", "loads", "validate")  # 5 to 15 s before they write

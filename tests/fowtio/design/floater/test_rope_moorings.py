@@ -125,9 +125,9 @@ def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
     )
     designs = designs_of(study)
     design = designs.design(np.array([0.19]))
-    exported = fowtio.fatigue_study(
-        fowtio.load(designs.export("one", np.array([0.19]), tmp_path / "one"))
-    )
+    written = fowtio.load(designs.export("one", np.array([0.19]), tmp_path / "one"))
+    new_lines = tuple(replace(row, corrosion=None) for row in written.line_strength)
+    exported = fowtio.fatigue_study(replace(written, line_strength=new_lines))
     checks, account = exported.moorings, {item.name: item for item in design.cost_items}
     use = max(load.maximum[1] / load.line.breaking_load for load in checks.intact)
     assert design.value("tension_use:storm") == pytest.approx(use, rel=1e-3)  # digits of the deck

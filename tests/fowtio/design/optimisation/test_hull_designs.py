@@ -116,6 +116,9 @@ def test_an_optimum_with_a_controller_becomes_an_fmu(model, reference, tmp_path)
 @pytest.mark.slow
 def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     """A few designs; the optimum is not worse than the hull that the search begins with."""
+    hull = tmp_path / "hull.toml"  # with a central column as wide as the tower of this turbine
+    hull.write_text(study.hull.read_text().replace("diameter = 8.3", "diameter = 10.5"))
+    study = replace(study, hull=hull, dimensions=hull_dimensions(hull))
     stage = replace(study.stages[0], population=3, generations=1, elite=0)
     stage = replace(stage, objectives=("tower_moment_std:rated",))
     few = replace(study, stages=(stage,), polish=False, constraints=study.constraints[:1])
@@ -126,7 +129,8 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     assert found.archive.value(name, found.best) <= result.reference_values[name]
     findings = findings_of(result)
     write_document(optimisation_document(result, findings), tmp_path, figures=False)
-    assert "design verdict in 5 load cases" in (tmp_path / "optimisation.html").read_text()
+    # DLC 6.1 has five load cases, and four more repeat the governing ones in other directions.
+    assert "design verdict in 9 load cases" in (tmp_path / "optimisation.html").read_text()
     case = fowtio.load(result.model.export("best", found.optimum, tmp_path / "best"))
     assert "storm" in [state.name for state in case.cases]
 
