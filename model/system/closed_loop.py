@@ -60,18 +60,6 @@ class ClosedLoopSolution:
     passes: int
     residual: float
 
-    def motion(self) -> NDArray:
-        """Return the Fourier amplitudes (harmonics, dofs, records) of the simulated motions.
-
-        They include the response to the residual thrust, which the linear rotor does not explain.
-        """
-        identity = np.eye(len(self.response.dofs))
-        residual = residual_thrust(self.sample, self.rotor)
-        motion, _ = _outputs_in_records(
-            self.response, self.rotor, self.sample.records, residual, identity
-        )
-        return motion
-
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorSimulation:

@@ -85,10 +85,10 @@ class DesignModel(ABC):
     def names(self) -> tuple[str, ...]:
         """The d dimensions of a design."""
 
-    @cached_property
+    @property
+    @abstractmethod
     def settings(self) -> Settings:
         """Numerical settings of every analysis."""
-        return replace(self.study.settings, frequencies=())
 
     @cached_property
     def options(self) -> Options:

@@ -160,12 +160,6 @@ class Sample:
     minima: NDArray
     maxima: NDArray
 
-    @property
-    def signals(self) -> NDArray:
-        """Time series (times, signals, records) of the `ROTOR_SIGNALS`."""
-        above_minimum = self.varying - self.varying.min(axis=0)  # exactly 0 at a lower limit
-        return np.minimum(self.minima + above_minimum, self.maxima)
-
     def damage(self, exponent: int) -> NDArray:
         """Return the sums (signals, records) of rangeᵐ over the rainflow cycles."""
         signals = self.varying.transpose(1, 2, 0)

@@ -12,7 +12,9 @@ from fowtio.errors import CaseError, FormatError
 from fowtio.formats.deck.hydro import deck_bodies, deck_hydro
 from fowtio.formats.openfast.edit import set_values
 from model.hydro.coefficients import excitation_at
-from tests.support import SEARCHES, deck_builder, potential_cases
+from model.turbine.structure.elastic_base import TowerBase, TurbineOnHull
+from tests.support import ROOT, SEARCHES, deck_builder, potential_cases
+from tests.support.models import shared_model
 from validation.scripts import elastic_hull
 from validation.scripts.elastic_hull import CASE, DECK, GOVERNING
 
@@ -110,6 +112,21 @@ def test_a_tower_damper_acts_on_a_very_stiff_frame_as_on_a_rigid_hull(tmp_path):
     assert {"damper1_x", "hull1"} <= set(other.point.system.dofs)
     assert other.point.modes.frequency[:9] == pytest.approx(one.point.modes.frequency, rel=1e-3)
     assert_same_statistics(one.statistics, other.statistics, 0.005)
+
+
+@pytest.mark.extended
+def test_a_hull_mode_that_only_tilts_the_tower_base_has_the_unsteady_loads_of_pitch():
+    model = shared_model(ROOT / "validation/scorecard/semi_15mw/study.fowt")
+    turbine = model.modes(16.0).point.system.linear_turbine
+    on_hull = TurbineOnHull(turbine, TowerBase(modes=("hull1",), motion=np.eye(6)[:, [4]]))
+    pitch, mode = (on_hull.dofs.index(name) for name in ("pitch", "hull1"))
+    omega = np.array([0.3, 2.0])
+    lag, wind_lag = on_hull.lag(omega), on_hull.wind_lag(omega)
+    assert np.all(lag[:, pitch, pitch] != 0)
+    np.testing.assert_allclose(lag[:, pitch, :mode], turbine.lag(omega)[:, pitch])
+    np.testing.assert_allclose(lag[..., mode], lag[..., pitch])
+    np.testing.assert_allclose(lag[:, mode], lag[:, pitch])
+    np.testing.assert_allclose(wind_lag[:, mode], turbine.wind_lag(omega)[:, pitch])
 
 
 @pytest.fixture(scope="module")

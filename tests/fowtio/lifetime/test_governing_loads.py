@@ -8,11 +8,12 @@ import pytest
 
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED, WARNING, Alert
+from fowtio.errors import ModelError
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
-from fowtio.lifetime.verdict.bounds import SimulatedCase
+from fowtio.lifetime.verdict.bounds import SimulatedCase, at_worst
 from fowtio.lifetime.verdict.deficits import DEFICITS, OPENFAST, SIMULATE
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.lifetime.verdict.simulated import critical_cases
@@ -199,6 +200,34 @@ def test_the_last_record_moves_the_mean_less_than_many_would(storm, most, is_ope
     study = simulated(warned(storm, "", "", simulations=most, offset_limit=limit))
     runs = {case: run._replace(records=5) for case, run in study.simulated_cases.items()}
     assert bool(critical_cases(study.loads, study.settings, study.strengths, runs)) == is_open
+
+
+@pytest.mark.extended
+def test_a_simulation_that_fails_is_a_warning_and_settles_nothing(storm, monkeypatch):
+    def diverge(*_):
+        raise ModelError("the iteration diverges")
+
+    monkeypatch.setattr("fowtio.lifetime.verdict.simulated.simulated_extremes", diverge)
+    settings = replace(storm.settings, simulations=1)
+    found = fowtio.fatigue_study(storm.loads.model, cases=[HS_9], settings=settings)
+    (alert,) = (alert for alert in found.alerts if alert.code == "failed_simulation")
+    assert "the iteration diverges" in alert.message
+    assert not found.simulated_cases
+    assert found.criteria["Offset"].value == pytest.approx(storm.criteria["Offset"].value)
+
+
+@pytest.mark.parametrize(("wind_speed", "factor"), [(0.0, 1.5), (5.0, 5.0)])
+def test_a_simulated_stall_also_bounds_other_seas_in_the_same_wind(storm, wind_speed, factor):
+    """In another wind, the factor of the deficit remains."""
+    loads = warned(storm, "blade_stall", "storm").loads
+    linear = loads.statistics.take(0)
+    nonlinear = replace(
+        linear, extreme=1.5 * linear.extreme, extreme_below=1.5 * linear.extreme_below
+    )
+    other = replace(HS_9, name="other", sea=STORM.sea, wind_speed=wind_speed)
+    worst = at_worst(loads, {other: SimulatedCase(6, linear, nonlinear)}).statistics.take(0)
+    k = linear.index("YawBrMyp")
+    assert worst.extreme[k] == pytest.approx(factor * linear.extreme[k])
 
 
 def test_a_deficit_does_not_excuse_a_failure(storm):

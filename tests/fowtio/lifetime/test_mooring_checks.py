@@ -15,6 +15,7 @@ from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.settings import LineSpecification, read_line_strength
 from fowtio.lifetime.moorings.strength import line_strengths
 from fowtio.lifetime.verdict.report import fatigue_document
+from model.dynamics.equilibrium import FreeDrift
 from model.loads.fatigue import SECONDS_PER_YEAR
 from model.mooring.network import subsystem
 from tests.support import ROOT
@@ -217,6 +218,23 @@ def test_the_floater_drifts_free_without_its_only_line(model, study):
     assert "Without line 2, the platform drifts free" in found.alerts[0].message
     assert found.criteria["Tension with a broken line"].result == "failed"
     assert not fatigue_document(found).passed
+    assert str(found.verdict) == "✕ fail"
+
+
+@pytest.mark.parametrize(("cause", "severity"), [(FreeDrift, "error"), (ValueError, "warning")])
+def test_a_load_case_without_a_result_is_an_error_only_if_the_floater_drifts(
+    model, study, monkeypatch, cause, severity
+):
+    def fail(*_):
+        try:
+            raise cause("no equilibrium")
+        except cause as error:
+            raise ModelError(str(error)) from None
+
+    monkeypatch.setattr("fowtio.lifetime.moorings.broken.analyse_adrift", fail)
+    broken, *_ = broken_lines(model, {SEVERE: study.loads.moorings[0]}, study.loads.settings, [])
+    assert [(alert.code, alert.severity) for alert in broken.alerts] == [("broken_line", severity)]
+    assert not broken.extremes
 
 
 def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):

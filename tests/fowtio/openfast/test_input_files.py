@@ -3,6 +3,7 @@
 import logging
 import re
 import shutil
+import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -13,7 +14,7 @@ import pytest
 import fowtio
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
-from fowtio.formats.openfast.edit import moved, set_channels
+from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.openfast.input_files import _recorded_tensions
 from fowtio.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
@@ -114,6 +115,23 @@ def test_the_cut_off_keeps_the_variance_of_a_short_sea(tmp_path):
     highest = min(sea.number("WvHiCOff"), np.pi / sea.number("WaveDT"))
     # This is the share of the Pierson-Moskowitz spectrum below the cut-off, in closed form.
     assert np.exp(-1.25 * (2 * np.pi / 3.0 / highest) ** 4) > 0.96
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
+def test_openfast_keeps_the_directions_of_a_short_crested_sea(tmp_path):
+    """SeaState warns and changes their number unless it divides that of the frequencies."""
+    study = load(case_folder("oc4_deepcwind") / "oc4.fowt")
+    storm = next(case for case in study.cases if case.name == "storm")
+    study = replace(study, cases=(replace(storm, sea=replace(storm.sea, spreading=2.0)),))
+    _, (run,) = write_runs(study, tmp_path, Plan(seeds=1, duration=100.0, transient=0.0))
+    main = tmp_path / run.name / "main.fst"
+    sea = read_deck(main).sea.input
+    assert sea.number("WaveTMax") >= 100
+    assert sea.integer("WaveNDir") % 2 == 1
+    main.write_text(set_values(main.read_text(), {"TMax": "0.1"}))
+    done = subprocess.run(["openfast", main], capture_output=True, text=True, check=True)
+    assert "WaveNDir" not in done.stdout
 
 
 @pytest.mark.extended

@@ -4,17 +4,25 @@ import json
 import shutil
 import subprocess
 import sys
+from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.load_case_points import steady_case
 from fowtio.atomic import program_log
 from fowtio.formats.openfast.edit import map_rows, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.resources import case_folder
 from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.study_file import LinearisationEntry
+from model.conventions import PLATFORM_DOFS
+from tests.support import ROOT
+from tests.support.models import shared_model
 
+SPAR = ROOT / "validation/scorecard/spar_5mw"
 needs_openfast = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
 
 
@@ -126,3 +134,60 @@ def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system,
     below_blades = slice(9)  # the modes of platform, rotor speed and tower
     expected = theirs.modes.frequency[below_blades]
     assert ours.modes.frequency[below_blades] == pytest.approx(expected, rel=0.01)
+
+
+@needs_openfast
+@pytest.mark.slow
+def test_a_clamped_tower_has_its_frequency_on_land(deck, tmp_path):
+    made = fowtio.linearise(deck, tmp_path / "lin", [0], system="clamped")
+    frequency, _ = modes(made.files)
+    model = fowtio.build(deck)
+    clamped = replace(model, dofs=tuple(dof for dof in model.dofs if dof not in PLATFORM_DOFS))
+    expected = clamped.modes().to_pandas().frequency["tower_fa1"]
+    assert not frequency.keys() & set(PLATFORM_DOFS)
+    # The structural model of fowtio is within 1 % of ElastoDyn.
+    assert frequency["tower_fa1"] / (2 * np.pi) == pytest.approx(expected, rel=0.01)
+
+
+def spar_of_new_files(folder, wind_speed, locked, **overrides):
+    """Linearise the spar of the scorecard, and return its study without a deck with those files."""
+    overrides |= dict.fromkeys(locked.split(), False)
+    made = fowtio.linearise(SPAR / "study.fowt", folder, [wind_speed], overrides=overrides)
+    alone = [shutil.copy(file, folder) for file in made.files]  # without the deck beside them
+    entry = LinearisationEntry(wind_speed=wind_speed, files=tuple(map(Path, alone)))
+    return replace(fowtio.load(SPAR / "files.fowt"), linearisations=(entry,), cases=())
+
+
+@needs_openfast
+@pytest.mark.slow
+def test_without_elastodyn_the_files_give_the_inertia_of_the_drivetrain(tmp_path):
+    rigid_rotor = "FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF YawDOF"
+    study = spar_of_new_files(tmp_path, 18.0, rigid_rotor, LinInputs=2)
+    model = fowtio.build(replace(study, parts=replace(study.parts, elastodyn=None)))
+    # NREL/TP-500-38060, tables 1-1 and 5-1; the blades of the deck differ by less than 1 %.
+    assert model.drivetrain.gear_ratio == 97
+    assert model.drivetrain.generator_inertia * 97**2 == pytest.approx(38759227 + 5025500, rel=0.01)
+    case = steady_case(18.0)
+    found, expected = (
+        fowtio.analyse(each, [case])[0].statistics
+        for each in (model, shared_model(SPAR / "study.fowt"))
+    )
+    for name in ("PtfmSurge", "PtfmPitch", "RotSpeed", "GenPwr"):  # the limit without a deck
+        assert found[name].mean == pytest.approx(expected[name].mean, rel=0.05), name
+
+
+@needs_openfast
+@pytest.mark.slow
+def test_files_with_a_rigid_tower_and_no_mass_matrix_give_the_periods_of_the_deck(tmp_path):
+    """Nothing in them reveals the masses below the tower, so their modules decide."""
+    rigid = "FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF YawDOF TwFADOF1 TwFADOF2 TwSSDOF1 TwSSDOF2"
+    study = spar_of_new_files(tmp_path, 0.0, rigid, LinInputs=1)
+    found, expected = (
+        fowtio.build(replace(each, dofs=PLATFORM_DOFS)).modes().to_pandas().period
+        for each in (
+            replace(study, parts=replace(study.parts, controller=None)),
+            fowtio.load(SPAR / "study.fowt"),
+        )
+    )
+    for name in PLATFORM_DOFS:  # the structural model of fowtio is within 1 % of ElastoDyn
+        assert found[name] == pytest.approx(expected[name], rel=0.01), name

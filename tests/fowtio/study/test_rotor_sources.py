@@ -94,6 +94,17 @@ def test_a_controller_of_the_study_drives_the_generator_of_the_deck(deck, inputs
     assert ("generic_controller" in alerts) == (inputs == GENERIC)
 
 
+@pytest.mark.extended
+def test_a_rotor_table_stands_in_for_missing_blade_data(deck):
+    of_blades, _ = solved(study_of(deck, "no TowerDrag"))  # which needs AeroDyn's file too
+    deck.with_name("AeroDyn.dat").unlink()
+    of_table, _ = solved(study_of(deck, "table RotorLoads"))
+    assert "RootMyb1" not in of_table.names
+    for name in ("RotSpeed", "GenPwr", "BldPitch1", "PtfmSurge"):
+        # 5 % is the limit between two codes; the table is that of a rigid rotor without tilt.
+        assert of_table[name].mean == pytest.approx(of_blades[name].mean, rel=0.05), name
+
+
 @pytest.mark.slow
 def test_an_fmu_names_its_generic_controller(deck, tmp_path):
     fowtio.export_fmu(fowtio.build(study_of(deck, GENERIC)), tmp_path / "generic.fmu")

@@ -5,6 +5,7 @@ import re
 import shutil
 from dataclasses import replace
 
+import numpy as np
 import pytest
 
 import fowtio
@@ -12,10 +13,13 @@ from fowtio.errors import CaseError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.output import write_outb
 from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.load_case_table import read_load_cases
 from fowtio.study.references import Reference
 from fowtio.validation.causes import search
+from fowtio.validation.causes.changes import conditions
 from fowtio.validation.causes.report import summary
 from fowtio.validation.study import validate_study
+from tests.support.models import shared_model
 
 STUDY = """--- FOWTIO STUDY FILE ---
 OC4 in a storm
@@ -152,3 +156,32 @@ def test_tower_drag_needs_aerodyn(oc4_folder):
     study = fowtio.load(oc4_folder / "input/moordyn.fst")
     with pytest.raises(CaseError, match="TowerDrag yes needs AeroDyn"):
         fowtio.build(replace(study, options=replace(study.options, tower_drag="yes")))
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("turbine", ["operating", "parked"])
+def test_each_change_of_the_wind_is_that_of_its_cell_in_the_table(oc4_folder, tmp_path, turbine):
+    def case_with(**changed):
+        cells = {"WindSpeed": 18, "Turbulence": "C", "Turbine": turbine, "Hs": 2, "Tp": 9} | changed
+        table = tmp_path / "cases.csv"
+        table.write_text("\n".join(",".join(map(str, row)) for row in (cells, cells.values())))
+        return read_load_cases(table)[0]
+
+    def wind(case):
+        rotor = case.parked or case
+        pitch = case.parked and case.parked.blade_pitch
+        return case.turbulence, case.wind_heading, case.shear, rotor.yaw_error, pitch
+
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
+    settings = fowtio.Settings(realisations=16, wind_grid=9, frequency_count=100)
+    (result,) = fowtio.analyse(model, [case_with()], settings)
+    varied = list(conditions(result, known=("current", "waves", "wave heading")))
+    subjects = {"turbulence", "yaw error", "wind direction", "wind shear"}
+    assert {c.subject for c in varied} == subjects | (
+        {"blade pitch"} if result.case.parked else set()
+    )
+    for condition in varied:
+        assert np.all(condition.coordinates != 0)  # the present value is no change
+        for change in condition.changes[::4]:
+            column, value, *_ = change.setting.split()
+            assert wind(change.case) == pytest.approx(wind(case_with(**{column: value})))

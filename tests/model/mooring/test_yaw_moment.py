@@ -1,5 +1,7 @@
 """The second-order yaw moment against closed forms."""
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 
@@ -26,3 +28,14 @@ def test_tendons_turn_their_pitch_moment_by_the_sway_over_their_length():
     per_pitch = mooring_state(mooring, np.zeros(6)).tension_gradient[:, 4]
     expected = -per_pitch @ (mooring.position[mooring.end_b, 0] / mooring.length)
     assert form[4, 1] == pytest.approx(expected, rel=0.03)  # the weight of the tendons is omitted
+
+
+@pytest.mark.extended
+def test_a_batch_of_designs_has_the_moment_of_each():
+    mooring = shared_model(ROOT / "validation/scorecard/unseen/tlp_5mw/study.fowt").mooring
+    softer = replace(mooring, axial_stiffness=mooring.axial_stiffness / 2)
+    designs = [SecondOrderYaw(QuasiStaticMooring(each)) for each in (mooring, softer)]
+    each = np.concatenate([design.quadratic_form(np.zeros((1, 6))) for design in designs])
+    together = SecondOrderYaw.stack(designs).quadratic_form(np.zeros((2, 6)))
+    # Differences over steps of 1e-5 amplify the tolerance of the catenaries.
+    np.testing.assert_allclose(together, each, atol=1e-4 * np.abs(each).max())

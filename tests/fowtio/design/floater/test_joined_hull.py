@@ -13,6 +13,7 @@ from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
 from fowtio.resources import case_folder, template_folder
 from fowtio.results.checks import operating_point_alerts
+from fowtio.results.scene.hull import named_panels
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.hull.file import read_hull
 from fowtio.study.hull.meshes import panel_mesh
@@ -361,3 +362,26 @@ def test_members_need_their_extra(monkeypatch):
     monkeypatch.setattr("fowtio.study.hull.members.find_spec", lambda name: None)
     with pytest.raises(FowtioError, match=r"\[hull\]"):
         read_hull(path)
+
+
+def test_further_masses_are_added_with_their_copies(tmp_path):
+    equipment = '[[masses]]\njoint = "deck"\nmass = 1e5\ncopies = 3\n'
+    moments = []
+    for text in (THREE_COLUMNS, THREE_COLUMNS.replace("[tower]", f"{equipment}[tower]")):
+        (tmp_path / "hull.toml").write_text(text, encoding="utf-8")
+        moments.append(read_hull(tmp_path / "hull.toml").hull.lightship)
+    # These are ∫ x² dm, ∫ y² dm, ∫ z² dm and ∫ dm of three masses on a circle of 46 m, 15 m high.
+    expected = 3e5 * np.array([46**2 / 2, 46**2 / 2, 15**2, 1])
+    assert np.diag(moments[1] - moments[0]) == pytest.approx(expected)
+
+
+@pytest.mark.extended
+def test_the_drawing_of_a_union_encloses_its_volume():
+    path = template_folder("hulls") / "members.toml"
+    a, b, c, d = np.moveaxis(named_panels(path, tower_base=15.0), 1, 0)
+    volume = np.sum(a * (np.cross(b, c) + np.cross(c, d))) / 6
+    columns = 3 * np.pi * 8**2 * 35
+    between = 46 * np.sqrt(3) - 16  # the length of pontoons and beams between the walls
+    expected = columns + 3 * between * (9 * 5 + np.pi * 1.5**2)
+    # A circle has 24 corners, and the curved walls lengthen the pontoons by 1.4 %.
+    assert volume == pytest.approx(expected, rel=0.01)

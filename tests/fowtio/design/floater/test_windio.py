@@ -165,3 +165,16 @@ def test_the_iea_22_mw_floater_is_that_of_its_deck(tmp_path):
     for mode, period in {"surge": 114.4, "heave": 17.94, "pitch": 28.53}.items():
         frequency = point.modes.frequency[point.modes.names.index(mode)]
         assert 2 * np.pi / frequency == pytest.approx(period, rel=0.04)
+
+
+def test_a_flooded_member_is_full_of_sea_water(tmp_path):
+    data = floater(2)
+    column, arm = data["components"]["floating_platform"]["members"]
+    arm["structure"] = arm["structure"] | {"flooded": True}
+    tanks = read(tmp_path, data).hull.filled(2e6, np.zeros(2)).tanks
+    (flooded,) = (tank for tank in tanks if tank.member == "arm")
+    # The tolerance is the thickness of a wall over the length of the arm.
+    assert flooded.mass == pytest.approx(1025 * 0.4 * 1.9 * 19.95, rel=0.0025)
+    column["structure"]["flooded"] = True
+    with pytest.raises(FowtioError, match="must lie below still water"):
+        read(tmp_path, data)
