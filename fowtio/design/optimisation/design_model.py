@@ -167,10 +167,6 @@ class DesignModel(ABC):
             )
         return folder / study
 
-    def line_slack(self, designs: np.ndarray) -> np.ndarray:
-        """Return the line length over the straight distance; NaN if it is not a dimension."""
-        return np.full(len(designs), np.nan)
-
     @abstractmethod
     def _foundation(self, dimensions: np.ndarray, headings: np.ndarray) -> Foundation:
         """Return the floater of dimensions (d,), for waves of these headings [rad]."""

@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.alerts import FAILED, PASSED, Verdict, first_few
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.optimisation.parametric_designs import ParametricDesigns
 from fowtio.design.optimisation.run import OptimisationResult, StageResult, why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
 from fowtio.design.optimisation.tables import (
@@ -118,7 +119,7 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
 
 def _slack_span(result: OptimisationResult, moved: Sensitivity) -> str:
     """Describe line tautness over the range of a line length; empty for other variables."""
-    if moved.variable.name != "line_length":
+    if moved.variable.name != "line_length" or not isinstance(result.model, ParametricDesigns):
         return ""
     slack = result.model.line_slack(moved.designs)
     return f" (line length ratios of {slack.min():.3f} to {slack.max():.3f})"

@@ -8,11 +8,15 @@ import pytest
 
 import fowtio
 from fowtio.analysis.members import member_stresses
+from fowtio.analysis.wind import wind_grid
 from fowtio.errors import CaseError, FormatError
+from fowtio.export.fmu.build_tables import nominal_wind
 from fowtio.formats.deck.hydro import deck_bodies, deck_hydro
 from fowtio.formats.openfast.edit import set_values
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import Force, NonlinearForce
 from model.hydro.coefficients import excitation_at
-from model.turbine.structure.elastic_base import TowerBase, TurbineOnHull
+from model.turbine.structure.elastic_base import ResidualOnHull, TowerBase, TurbineOnHull
 from tests.support import ROOT, SEARCHES, deck_builder, potential_cases
 from tests.support.models import shared_model
 from validation.scripts import elastic_hull
@@ -127,6 +131,24 @@ def test_a_hull_mode_that_only_tilts_the_tower_base_has_the_unsteady_loads_of_pi
     np.testing.assert_allclose(lag[..., mode], lag[..., pitch])
     np.testing.assert_allclose(lag[:, mode], lag[:, pitch])
     np.testing.assert_allclose(wind_lag[:, mode], turbine.wind_lag(omega)[:, pitch])
+
+    wind = nominal_wind(model, 16.0)
+    turbulent = on_hull.in_turbulence(wind, wind_grid(model.structure, model.settings))
+    assert (turbulent.dofs, turbulent.turbulence) == (on_hull.dofs, wind)
+
+
+def test_a_nonlinear_force_on_the_tower_base_does_its_work_in_the_hull_modes():
+    class CubicSpring(Force, NonlinearForce):
+        name, dofs = "spring", PLATFORM_DOFS
+
+        def change_at(self, instants, position, velocity):
+            return -(position**3)
+
+    # The mode tilts the tower base by 0.5 rad, which adds to a pitch of 0.1 rad.
+    on_hull = ResidualOnHull(CubicSpring(), TowerBase(("hull1",), 0.5 * np.eye(6)[:, [4]]))
+    position = np.array([[0, 0, 0, 0, 0.1, 0, 0.2]])
+    (change,) = on_hull.change_at(np.zeros(1, int), position, 0 * position)
+    assert change == pytest.approx([0, 0, 0, 0, -(0.2**3), 0, -0.5 * 0.2**3])
 
 
 @pytest.fixture(scope="module")

@@ -259,3 +259,15 @@ def test_the_command_on_a_floater_with_an_undamped_mode(cli, tmp_path):
     assert "state_space_undamped" in [alert["code"] for alert in data["alerts"]]
     assert np.array_equal(scipy.io.loadmat(tmp_path / "state_space.mat")["A"], data["A"])
     assert (tmp_path / "figures/bode_wave.png").is_file()
+
+
+@pytest.mark.slow
+def test_in_turbulence_the_fitted_rotor_is_stable_and_its_errors_are_reported(controlled):
+    """As the guide says, the responses to wind miss the 2 % that the motions in waves keep."""
+    case = replace(STEADY, turbulence="B")
+    model = fowtio.state_space(controlled, case, fowtio.Settings(wind_grid=9))
+    assert np.linalg.eigvals(model.A).real.max() < 0
+    in_waves = model.check.to_pandas().error.xs("wave", level="input")
+    assert in_waves[["PtfmSurge", "PtfmHeave", "PtfmPitch"]].max() < 0.02
+    assert "state_space_error" in {alert.code for alert in model.alerts}
+    assert f"{len(model.A)} states" in repr(model)

@@ -2,6 +2,7 @@
 refused.
 """
 
+import re
 import shutil
 
 import numpy as np
@@ -139,6 +140,13 @@ def strip_spar(tmp_path_factory, oc4_folder):
     names = ("1", "2", "3")
     release(path, names, {"MemberCa": "0.969954", "MemberCp": "1.0", "MemberAxCp": "1.0"})
     return folder / "input" / "oc3.fst"
+
+
+@pytest.mark.extended
+def test_check_gives_the_volume_and_the_stiffness_of_strips(cli, strip_spar):
+    """The waterplane of 6.5 m has ρ g A = 333.6 kN/m."""
+    text = " ".join(cli("check", strip_spar, "--details").out.replace("│", " ").split())
+    assert re.search(r"strip-theory members 3 .* volume 80[23]\d\.\d m³, C33 333\.\d kN/m", text)
 
 
 def test_a_spar_of_strips_has_the_published_periods(strip_spar):

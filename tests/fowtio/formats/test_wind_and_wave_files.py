@@ -8,6 +8,7 @@ import pytest
 import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.openfast.wind_files import is_uniform_wind
 from tests.support import ROOT
 from tests.support.openfast_samples import bts_bytes, set_value
 
@@ -62,3 +63,10 @@ def test_a_gap_in_a_wave_file_is_refused(tmp_path):
     (tmp_path / "sea.Elev").write_text("0 1\n1 0\n2 1\n4 0\n")
     with pytest.raises(FormatError, match="4 s after 2 s"):
         fowtio.read_timeseries(tmp_path / "sea.Elev")
+
+
+def test_a_uniform_wind_is_told_from_a_binary_field_of_the_same_suffix(tmp_path):
+    (tmp_path / "ramp.wnd").write_text("! time, speed\n0 10 0 0 0 0.2 0 0\n")
+    (tmp_path / "field.wnd").write_bytes(np.array([-99, 4, 3, 0] * 20, np.int16).tobytes())
+    assert is_uniform_wind(tmp_path / "ramp.wnd")
+    assert not is_uniform_wind(tmp_path / "field.wnd")

@@ -1,5 +1,6 @@
 """Input of OpenFAST for the states of a study, and the order of values in the decks that ship."""
 
+import json
 import logging
 import re
 import shutil
@@ -280,3 +281,20 @@ def test_the_grid_resolves_the_waves_at_the_tower_frequency(tmp_path, caplog, he
     spacing = np.array([grid.number(f"{a}_HalfWidth") / (grid.number(f"N{a}") - 1) for a in "XY"])
     is_resolved = max(spacing * [np.cos(sea.heading), np.sin(sea.heading)]) < 14.6 / 4
     assert is_resolved == ("cannot resolve" not in caplog.text) == (duration < 3600)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
+def test_the_command_reports_a_release_and_compares_a_record(cli, oc4_folder, tmp_path):
+    study = oc4_folder / "oc4.fowt"
+    release = "--release", "heave=2", "--duration", 80
+    done = cli("openfast", study, *release, "--json", "-o", tmp_path / "release")
+    assert done.code == 0, done.err
+    # The stored decay of OpenFAST has 17.07 s; this one has only four cycles.
+    assert json.loads(done.out)["decays"]["heave"]["period_s"] == pytest.approx(17.07, rel=0.02)
+
+    sea = "--case", "storm", "--duration", 200, "--transient", 100
+    done = cli("openfast", study, *sea, "--json", "-o", tmp_path / "sea")
+    found = json.loads(done.out)
+    assert re.search(r"storm +\S*sea/storm_s\S*\.outb", found["reference_table"])
+    assert abs(found["channels"]["PtfmHeave"]["std_error"]) < 0.1  # of twenty waves

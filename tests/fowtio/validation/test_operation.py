@@ -36,15 +36,15 @@ def errors(model, name):
 
 
 EVALUATED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", "RotSpeed")
-BELOW_RATED = pytest.mark.xfail(
-    strict=True, raises=AssertionError, reason="the DEL of TTDspFA is 5.2 % low"
+LOW_DEFLECTION = pytest.mark.xfail(
+    strict=True,
+    raises=AssertionError,
+    reason="the mean of TTDspFA is 2.04 % low; with WindGrid 17 it is 1.91 %, but the grid of"
+    " these records is not known",
 )
 
 
-@pytest.mark.parametrize(
-    ("name", "limit"),
-    [pytest.param("op08", 0.05, marks=BELOW_RATED), ("op12", 0.1), ("op18", 0.05)],
-)
+@pytest.mark.parametrize(("name", "limit"), [("op08", 0.05), ("op12", 0.1), ("op18", 0.05)])
 @pytest.mark.slow
 def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, limit):
     """Standard deviations and DELs within 5 %, near rated wind speed 10 %."""
@@ -59,13 +59,16 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
             assert channel.prediction_verdict != "fail", channel.name
 
 
-@pytest.mark.parametrize("name", ["op08", "op12", "op18"])
+@pytest.mark.parametrize("name", ["op08", "op12", pytest.param("op18", marks=LOW_DEFLECTION)])
 @pytest.mark.slow
 def test_means_in_operation_are_within_two_per_cent(recorded, name):
     found = errors(recorded, name)
-    for evaluated in (*EVALUATED, *(["BldPitch1"] if name != "op08" else [])):
-        if evaluated != "PtfmHeave":  # its mean is 1 to 3 cm
-            assert abs(found[evaluated].mean_error) < 0.02, evaluated
+    channels = {*EVALUATED, *(["BldPitch1"] if name != "op08" else [])}
+    channels.remove("PtfmHeave")  # its mean is 1 to 3 cm
+    missed = {channel for channel in channels if not abs(found[channel].mean_error) < 0.02}
+    if missed - {"TTDspFA"} or abs(found["TTDspFA"].mean_error) > 0.021:
+        pytest.fail(f"These means miss by more than is expected: {sorted(missed)}")
+    assert not missed
 
 
 @pytest.mark.slow

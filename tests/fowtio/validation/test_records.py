@@ -16,6 +16,7 @@ from fowtio.formats.series.channels import find_channel
 from fowtio.validation.explanation import narrowest_band
 from fowtio.validation.inference.files import find_records
 from fowtio.validation.inference.study import infer_study
+from fowtio.validation.overlays import regular_waves
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.replay import responses
 from fowtio.validation.replay.record_checks import _Channel
@@ -412,6 +413,11 @@ def test_a_regular_wave_gives_one_point_of_the_raos(oc4_folder, tmp_path):
     assert max(errors[name] for name in ("PtfmSurge", "PtfmSway", "PtfmPitch", "TwrBsMyt")) < 0.05
     # The transient of surge is four times as large as its response to the wave.
     assert abs(validation.comparisons[0].channels[0].std_error) < 0.05
+
+    (drawing,) = regular_waves(validation.comparisons, "OpenFAST")
+    _, model, recorded = drawing.figure.panels[0].plots[0].curves
+    assert recorded.x == pytest.approx([0.1], rel=0.01)
+    assert model.y == pytest.approx(recorded.y, rel=0.05)
 
 
 @pytest.mark.parametrize(

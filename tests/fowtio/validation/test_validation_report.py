@@ -2,6 +2,7 @@
 
 import json
 import re
+from copy import copy
 from dataclasses import replace
 
 import numpy as np
@@ -15,6 +16,7 @@ from fowtio.errors import CaseError
 from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.study.references import matches
+from fowtio.validation import overlays
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import compare_decay
 from fowtio.validation.figures import _rao_result
@@ -314,11 +316,12 @@ def test_patterns(pattern, name, yes):
 
 
 @pytest.mark.slow
-def test_a_figure_says_why_an_rao_is_not_evaluated(oc4):
-    surge = of(validate(oc4, oc4.model.source.study.references[0]), "PtfmSurge")
-    assert _rao_result(surge).endswith("%: pass")
+def test_a_figure_says_if_an_rao_is_not_evaluated(oc4):
+    comparison = validate(oc4, oc4.model.source.study.references[0])
+    surge = of(comparison, "PtfmSurge")
+    assert _rao_result(comparison, surge).endswith("%: pass")
     small = replace(surge, checks=tuple(replace(c, negligible=True) for c in surge.checks))
-    assert _rao_result(small) == "not evaluated: negligible"
+    assert _rao_result(comparison, small) == "not evaluated"
 
 
 def test_a_report_without_decay_tests_does_not_announce_them(oc4, steady):
@@ -326,3 +329,16 @@ def test_a_report_without_decay_tests_does_not_announce_them(oc4, steady):
         StudyValidation(operating_points=oc4, comparisons=(steady,), decays=())
     )
     assert not re.search(r"</span>[^<]*[Dd]ecay|Errors of the decay", to_html(document, {}, {}))
+
+
+@pytest.mark.extended
+def test_statistics_are_drawn_over_the_wind_speed(oc4_validation, monkeypatch):
+    """One comparison stands for three wind speeds."""
+    speeds = {copy(oc4_validation): speed for speed in (8.0, 12.0, 16.0)}
+    monkeypatch.setattr(overlays, "wind_speeds", lambda study: speeds)
+    (drawing,) = overlays.over_wind_speed(None, "OpenFAST")
+    surge = next(c.prediction for c in oc4_validation.channels if c.name == "PtfmSurge")
+    model, reference = drawing.figure.panels[1].plots[0].curves
+    assert model.x.tolist() == reference.x.tolist() == [8, 12, 16]
+    assert (model.y[0], reference.y[0]) == pytest.approx((surge.std, surge.std_reference))
+    assert "PtfmSurge" in oc4_validation._repr_html_()

@@ -170,6 +170,16 @@ def test_twice_as_many_azimuths_change_little(model, monkeypatch):
         assert one == pytest.approx(other, abs=0.01 * np.abs(other).max())  # as stated there
 
 
+def test_matrices_alone_have_no_lag_and_do_not_depend_on_the_turbulence(model):
+    turbine = turning(model.structure, ("tower_fa1",), air=airflow(model))
+    matrices, omega = MatrixTurbine(turbine.matrices, model.structure), np.array([0.5, 2.0])
+    np.testing.assert_array_equal(matrices.lag(omega), [0 * matrices.loads.mass] * 2)
+    np.testing.assert_array_equal(matrices.wind_lag(omega), [0 * matrices.wind_loads] * 2)
+    assert matrices.wind_at_rotor_speeds(omega).tolist() == [[1, 1]]
+    assert not matrices.gust_cumulants(omega)
+    assert matrices.in_turbulence(None, None) is matrices
+
+
 def test_matrices_give_the_section_loads_of_the_turbine_they_come_from(model):
     """With a rigid rotor and no tower drag, all other loads do act on the nacelle."""
     dofs, position = ("tower_fa1", "tower_ss1"), {"roll": 0.03, "pitch": 0.08, "tower_fa1": 0.3}

@@ -297,3 +297,17 @@ def test_what_cannot_float_is_refused_with_the_reason(tmp_path, change, words):
     with pytest.raises(ModelError, match=words):
         new_study(file, tmp_path / "study", **change)
     assert not (tmp_path / "study").exists()
+
+
+@pytest.mark.slow
+def test_capytaine_and_the_quick_coefficients_agree_on_a_slender_spar(tmp_path):
+    """The long-wave approximation holds for it; a circle of 16 panels lacks 2.5 % of its area."""
+    hull = 'kind = "spar"\ndiameter = 9.4\ndraft = 120\n[bem]\nfrequency_count = 6\n'
+    (tmp_path / "hull.toml").write_text(f"{hull}headings = [0, 90]\npanel_size = 5\naround = 16\n")
+    periods = {}
+    for source in ("quick", "bem"):
+        options = {"depth": 320.0, "coefficients": source, "jobs": 1, "tune": False}
+        made = new_study(tmp_path / "hull.toml", tmp_path / source, **options)
+        periods[source] = fowtio.build(made.study).modes().to_pandas().period
+    for mode in ("surge", "heave", "pitch"):
+        assert periods["bem"][mode] == pytest.approx(periods["quick"][mode], rel=0.025), mode

@@ -8,6 +8,7 @@ import pytest
 import fowtio
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.criteria import first_basis
+from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.search import descend
 from fowtio.lifetime.design_cases import site_load_cases
 from model.sizing.cost import Prices, tower_cost
@@ -184,3 +185,17 @@ def test_the_rounds_end_when_a_design_wins_again(cli, tmp_path, monkeypatch):
     status, found = search(cli, tmp_path, thickest=0.025)
     assert (status, found["stages"]["best"]["verdict"]["result"]) == (3, fowtio.alerts.FAILED)
     assert len(list((tmp_path / "out" / "history").glob("best*.nc"))) == 2  # of four allowed rounds
+
+
+@pytest.mark.slow
+def test_a_descent_without_a_folder_finds_a_lighter_tower_with_a_stable_controller(tmp_path):
+    (tmp_path / "hull.toml").write_text(HULL)
+    text = SEARCH.replace("wall 0 {thickest} {spacing}", "wall 0.03 0.08 0.005")
+    constraint = "--- CONSTRAINTS ---\nQuantity Relation Limit\nloop_margin >= 0.05\n"
+    text = text.replace("best grid", "best cobyla").replace("--- STAGES", f"{constraint}--- STAGES")
+    (tmp_path / "descent.opt").write_text(text)
+    result = optimise_study(fowtio.load_optimisation(tmp_path / "descent.opt"))
+    best = result.stages["best"]
+    assert best.passes
+    assert best.value("cost") < result.reference_values["cost"]
+    assert 0.05 <= best.value("loop_margin") < 1

@@ -57,7 +57,11 @@ def test_fmu_ports_are_on_the_tower(tmp_path):
         equations, point.structure, point.turbine_channels, found.groups, [], point.mean
     )
     force = list(ports[1].acts.values())
-    assert force[:7] == pytest.approx([0, 1, 0, -87.6, 0, 14.43, 1])
+    # The lever arm is that of the mean attitude, to first order. The tolerance is the sideways
+    # deflection of the tower, a few centimetres.
+    top = np.array([14.43, 25, 87.6])
+    arm = top + np.cross(point.mean.offset[3:6], top)
+    assert force[:7] == pytest.approx([0, 1, 0, -arm[2], 0, arm[0], 1], abs=0.05)
     columns = dict(zip(space.inputs, space.b.T, strict=True))
     assert columns["point_top_y"] == pytest.approx(columns["tower_force_y"])
     rows = dict(zip(space.outputs, space.c, strict=True))
