@@ -148,7 +148,8 @@ def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast
     cases = fowtio.load(study).cases
     assert len(cases) <= 6
     assert "2021-11-12T0000" in [case.name for case in cases if case.safety]
-    again = invoke("loads", study, "--no-figures", "-o", tmp_path / "loads")["design"]
+    # The study has the limits of the options, so the design fails again.
+    again = invoke("loads", study, "--no-figures", "-o", tmp_path / "loads", status=3)["design"]
     for name in ("TwrBsMxyt", "T[1]", "T[2]", "T[3]"):
         error = again[name]["equivalent_range"] / evaluated["design"][name]["equivalent_range"] - 1
         assert error == pytest.approx(evaluated["handover"]["del_errors"][name], abs=1e-4)
