@@ -16,8 +16,10 @@ from fowtio.errors import ModelError, OutputError
 from fowtio.export.fmu.simulation.discon import BladedController, installed_rosco
 from fowtio.formats.openfast.discon import read_parameters
 from fowtio.formats.openfast.edit import set_values
+from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import named_libraries
 from fowtio.openfast.controller import compile_baseline
+from fowtio.openfast.convert_turbine import convert_beamdyn
 from fowtio.openfast.runs import Plan, find_program, write_runs
 from fowtio.resources import case_folder
 from fowtio.study.study_file import load
@@ -214,3 +216,26 @@ def test_public_decks_run_in_openfast(tmp_path, parts):
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout.count("ran 10 s") >= max(len(parts), 1)
+
+
+@pytest.mark.reference("decks")
+def test_beamdyn_gets_the_inputs_of_openfast_5_and_keeps_its_blade(tmp_path):
+    """That version has modal damping, and no pitch actuator."""
+    old = read_input(SHARED / "decks/iea22_semi/IEA-22-280-RWT/IEA-22-280-RWT_BeamDyn.dat")
+    new = read_input(tmp_path / convert_beamdyn(old.path, tmp_path, 1).strip('"'))
+    old_blade, new_blade = (read_input(main.file("BldFile")) for main in (old, new))
+    assert (old.has("UsePitchAct"), new.has("UsePitchAct")) == (True, False)
+    assert (old_blade.has("n_modes"), new_blade.has("n_modes")) == (False, True)
+
+    def key_points(main):
+        return [
+            line.split() for line in main.lines[main.line("kp_total") : main.line("order_elem")]
+        ]
+
+    assert key_points(new) == key_points(old)
+    old_matrices, new_matrices = (
+        " ".join(blade.lines).partition("DISTRIBUTED")[2].split()
+        for blade in (old_blade, new_blade)
+    )
+    assert len(new_matrices) > 72 * new_blade.integer("station_total")  # two of 6 × 6 each
+    assert new_matrices == old_matrices
