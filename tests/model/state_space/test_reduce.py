@@ -11,6 +11,7 @@ from model.environment.rotor_wind import rotor_sensitivity
 from model.environment.wind import WindState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
+from model.state_space.direct_loads import _TOLERANCE, _added_poles
 from model.state_space.excitation import fit_excitation
 from model.state_space.radiation.fit import fit_radiation
 from model.state_space.radiation.passivity import min_damping
@@ -18,6 +19,7 @@ from model.state_space.rational import (
     RationalBasis,
     fit_rational,
     frequency_response,
+    orthogonal,
     partial_fractions,
     realisation,
     starting_poles,
@@ -345,6 +347,27 @@ def test_many_weakly_damped_resonances_are_all_fitted():
     omega, between = np.linspace(0.05, 3.5, 400), np.linspace(0.1, 3.4, 3001)
     fit = _resonant_poles(omega, impedance(omega), 1 / np.abs(impedance(omega))).fit
     assert fit(between) == pytest.approx(impedance(between), rel=0.01)
+
+
+def test_the_wave_filter_gains_the_poles_of_resonant_tensions():
+    """Two tensions each have a mode with 0.5 % of damping, which the given poles lack."""
+    natural = np.array([0.9, 2.1])
+    omega, step = np.linspace(0.002, 4.0, 2000, retstep=True)
+    s = 1j * omega
+    tensions = s[:, None] / (s[:, None] ** 2 + 0.01 * natural * s[:, None] + natural**2)
+    tensions /= np.linalg.norm(tensions, axis=0)
+    basis, _ = orthogonal(partial_fractions(s, POLES))
+    ones = np.ones((len(omega), 1))
+
+    added = _added_poles(omega, basis, tensions, weight=ones, in_sea=ones, step=step)
+
+    assert np.all(added.real < 0)
+    # The first two are within the half-power band of the modes.
+    assert np.sort(added.imag[:2]) == pytest.approx(natural, rel=0.005)
+    functions = partial_fractions(s, np.append(POLES, added))
+    functions, targets = (np.vstack([z.real, z.imag]) for z in (functions, tensions))
+    error = functions @ np.linalg.lstsq(functions, targets, rcond=None)[0] - targets
+    assert np.linalg.norm(error, axis=0).max() < _TOLERANCE
 
 
 def test_a_singular_added_mass_does_not_spoil_the_waves():
