@@ -122,6 +122,8 @@ class Axis:
 
         first = math.ceil(self.low / step - 1e-6)
         last = math.floor(self.high / step + 1e-6)
+        if last <= first and not self.step:  # a single tick gives no scale
+            return self._linear_ticks(count + 1)
         values = [n * step for n in range(first, last + 1)]
         return [(value, f"{value:.{decimals}f}".replace("-", "−")) for value in values]
 

@@ -99,6 +99,14 @@ def test_the_wave_band_is_visible_beside_a_resonance():
     assert np.ptp(magnitude_axis([40.0, 0.0, np.nan, *wave_band]).position(wave_band)) > 0.2
 
 
+@pytest.mark.parametrize(
+    ("low", "high", "log"), [(-0.9, 0.8, False), (1210.0, 1450.0, False), (0.6, 2.9, True)]
+)
+def test_a_low_plot_has_two_ticks_to_give_its_scale(low, high, log):
+    plot = Plot(curves=[], y=Axis(low=low, high=high, log=log), height=80.0)
+    assert len(plot.y.ticks(plot.tick_count)) >= 2
+
+
 def test_ticks_follow_the_limits_that_a_user_sets():
     curve = Curve(x=np.array([0.01, 1.0]), y=np.ones(2))
     (ax,) = chart_figure(Chart(panels=[single_panel("", [curve], frequency_axis(0.01, 1))])).axes
