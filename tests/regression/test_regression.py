@@ -88,9 +88,7 @@ def simulation():
 
 
 def fmu():
-    """The binary with its controller and its own sea. The wind is steady, because the phases of
-    the turbulence follow from eigenvectors, whose signs depend on the processor.
-    """
+    """The binary with its controller and its own sea, in steady wind."""
     case = replace(RATED, wind_speed=16.0, turbulence=None)
     points = fowtio.analyse(fowtio.build(OC4 / "oc4_operating.fowt"), [case], COARSE)
     with tempfile.TemporaryDirectory() as folder:

@@ -126,8 +126,7 @@ def test_fmu_with_rosco():
     simulate = "simulate --controller study/input/DISCON.IN --duration 100"
     on_linux(f"{simulate} turbine.fmu -o series")
     linux = pd.read_csv(LINUX / "series" / "series.csv")
-    # The export amplifies rounding: on Linux alone, other BLAS kernels (OPENBLAS_CORETYPE=Nehalem)
-    # change these series by up to 0.5 % of their standard deviation.
+    # The fits of the export amplify rounding, so an export on Windows has a wider tolerance.
     for fmu, tolerance in {r"D:\turbine.fmu": TOLERANCE, "turbine.fmu": 0.01}.items():
         on_windows(f"{simulate} {fmu} -o series")
         windows = pd.read_csv(WINDOWS / "series" / "series.csv")

@@ -396,7 +396,10 @@ def spectral_factor(spectra: np.ndarray, lever: float) -> np.ndarray:
     variance = np.einsum("nii->ni", scaled).real.max(axis=0)
     acts = variance > _ROUNDING * variance.max()
     values, vectors = np.linalg.eigh(scaled * np.outer(acts, acts))
-    return (acts * size)[:, None] * vectors * np.sqrt(np.maximum(values, 0.0))[:, None]
+    # The phases of eigenvectors depend on the processor, and so would the forces for a given seed.
+    # They cancel in the Hermitian square root.
+    root = (vectors * np.sqrt(np.maximum(values, 0.0))[:, None]) @ vectors.conj().mT
+    return (acts * size)[:, None] * root
 
 
 def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:

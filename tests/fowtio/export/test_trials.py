@@ -30,6 +30,14 @@ def test_rounding_errors_do_not_inflate_the_random_forces(variance):
     assert not factor[[1, 3, 5]].any()
 
 
+def test_the_factor_of_the_random_forces_is_the_unique_square_root():
+    """Other factors give the same spectra, but their phases depend on the processor."""
+    mixing = np.random.default_rng(0).normal(size=(6, 6, 2)) @ [1, 1j]
+    root = mixing @ mixing.conj().T  # Hermitian and positive definite
+    (factor,) = spectral_factor((root @ root)[None], lever=1.0)
+    assert factor == pytest.approx(root, abs=1e-9)  # rounding
+
+
 def test_only_resolved_channels_are_quoted():
     common = {"source": "load case", "wind_speed": 18.0, "statistic": "σ", "limit": 0.03}
     heave = ChannelError(channel="PtfmHeave", error=-0.012, standard_error=0.004, **common)
