@@ -16,10 +16,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings, design_points, variant_point
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
-from fowtio.analysis.turbine.selection import turbine_model
+from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_model
 from fowtio.errors import ModelError
 from model.dynamics.settings import Settings
 from model.loads.channels import stack_outputs
@@ -118,7 +116,7 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     if isinstance(turbine, ParkedTurbine):
         if case.wind_speed or (case.parked or model.standstill).azimuth is None:
             return False
-    elif model.aerodynamics is not None and isinstance(turbine, ControlledTurbine | HeldTurbine):
+    elif is_aeroelastic(model, case.operation):
         return False
 
     # Without drag, each floater may need an `added_damping` of its own.

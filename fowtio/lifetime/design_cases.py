@@ -197,9 +197,9 @@ def _require_available(design_cases: Collection[str], *, has_shutdowns: bool) ->
 
 
 def pitched_rotor(model: Model) -> PitchedRotor | None:
-    """Return the data that the shutdown DLCs need; None without pitch control or blade data."""
+    """Return the data that the shutdown DLCs need; None without pitch control or blade model."""
     turbine = model.turbines[-1] if model.closed_loop else None
-    if not isinstance(turbine, ControlledTurbine) or model.aerodynamics is None:
+    if not isinstance(turbine, ControlledTurbine) or not turbine.uses_blades(model):
         return None
     rotor = turbine.rotor(model)
     if rotor.controller.pitch is None:

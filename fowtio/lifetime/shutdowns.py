@@ -13,6 +13,7 @@ from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.errors import ModelError
 from fowtio.events import EVENT_STEP, FEATHER, SETTLING, Shutdown, require_possible
 from fowtio.lifetime.load_cases import SHUTDOWN_SEEDS, UNKNOWN_IN_SHUTDOWN
@@ -61,8 +62,8 @@ def shutdown_loads(
     FowtioError
         The model cannot shut down, or FMPy or a C compiler is missing.
     """
-    if model.aerodynamics is None:
-        raise ModelError("a shutdown needs AeroDyn's blade data")
+    if not is_aeroelastic(model, cases[0].operation):
+        raise ModelError("a shutdown needs the blade model, from blade data or a generic rotor")
     (before,) = analyse(model, [replace(cases[0], shutdown=None)], settings)
     model_alerts = event_alerts(before)
     require_plausible(model_alerts)

@@ -199,7 +199,7 @@ class Parts:
         "AeroFile", FILE, "blades and aerofoils of AeroDyn 13, 14 or 15; it needs EDFile", None
     )
     inflowwind: Path | None = entry(
-        "InflowFile", FILE, "InflowWind file, for shear and upflow; it needs AeroFile", None
+        "InflowFile", FILE, "InflowWind file, for shear and upflow; it needs EDFile", None
     )
     servodyn: Path | None = entry(
         "ServoFile", FILE, "ServoDyn file, for dampers, yaw bearing and generator", None

@@ -178,6 +178,7 @@ _LOGO = Kind(
     expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write, path=True
 )
 _ROTOR_LOADS, _INFLOW = choice(("blades", "table")), choice(("deck", "dynamic", "equilibrium"))
+_TURBINE_MODEL = choice(("auto", "blades", "matrices"))
 _CONTENTS = choice(("auto", "turbine", "dry", "system"))
 _CLASS, _MASS = choice(("i", "ii", "iii")), choice(MASS_SOURCES)
 
@@ -260,6 +261,13 @@ class Options:
         _INPUTS,
         "wind gradients by theory, or by the blade inputs of linearisations",
         "rotor",
+    )
+    turbine_model: str = entry(
+        "TurbineModel",
+        _TURBINE_MODEL,
+        "operating turbine: the blade model, or the matrices of the linearisations; auto: the blade"
+        " model if the files allow it",
+        "auto",
     )
     rotor_loads: str = entry(
         "RotorLoads",
@@ -736,7 +744,7 @@ def _check_modules(contents: Contents) -> None:
         "potential": "hydrodyn",
         "subdyn": "elastodyn",
         "servodyn": "elastodyn",
-        "inflowwind": "aerodyn",
+        "inflowwind": "elastodyn",
     }
     for key in ("hydrodyn", "seastate", "air_density", *needs):
         if contents[key] and contents["deck"]:
@@ -825,6 +833,12 @@ def _check_wind_speeds(
         return
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
     table = contents["turbine"].table if contents["turbine"] else None
+
+    # With a controller, the blade model operates at every wind speed.
+    has_structure = contents["elastodyn"] or contents["deck"]
+    has_structure = has_structure or any(entry.deck for entry in linearisations)
+    if contents["controller"] and has_structure and contents["turbine_model"] != "matrices":
+        return
 
     # Without a TurbineFile, the rotor runs under a controller if there are no linearisations in
     # wind, or if their generator turns freely. That covers every wind speed, unless there are

@@ -75,10 +75,13 @@ class ControlledTurbine:
         Rotor performance table. The wind speed estimator of the controller uses it.
     loads : {"blades", "table"}
         Source of thrust and torque if there are both aerodynamic data and a table.
+    blade_elements : bool
+        Whether the turbine is aeroelastic if the model has aerodynamic data. Otherwise it has the
+        constant matrices of `remainder` or of the table.
     linearised : tuple of RotorDerivatives
-        Operating points to which thrust and torque are fitted, for a model without blade data.
+        Operating points to which thrust and torque are fitted, for constant matrices.
     remainder : TabulatedTurbine or None
-        The linearisations less that thrust and torque, for a model without blade data. Without
+        The linearisations less that thrust and torque, for constant matrices. Without
         them, the other aerodynamic loads are those of a rotor table on the structure.
     inflow : DynamicInflow or None
         None for an equilibrium wake.
@@ -88,6 +91,7 @@ class ControlledTurbine:
 
     table: RotorTable | None = None
     loads: str = "blades"
+    blade_elements: bool = True
     linearised: tuple[RotorDerivatives, ...] = ()
     remainder: TabulatedTurbine | None = None
     inflow: DynamicInflow | None = None
@@ -108,10 +112,11 @@ class ControlledTurbine:
         return operation.wind_speed > 0 and operation.parked is None
 
     def uses_blades(self, model: Model) -> bool:
-        """Return whether the turbine is aeroelastic; otherwise it is that of a rotor table."""
+        """Return whether the turbine is aeroelastic; otherwise it has constant matrices."""
         by_table = self.table is not None and self.loads == "table"
         scheduled = isinstance(model.controller, RotorSchedule)
-        return model.aerodynamics is not None and not (scheduled and by_table)
+        has_blades = self.blade_elements and model.aerodynamics is not None
+        return has_blades and not (scheduled and by_table)
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
@@ -119,9 +124,9 @@ class ControlledTurbine:
         schedule = model.controller
         if not isinstance(schedule, RotorSchedule):  # a feedback controller
             loop = _ClosedLoop(self, model, operation, settings)
-            if model.aerodynamics is None:
-                return loop.without_blade_elements()
-            return loop.first_estimate()
+            if self.uses_blades(model):
+                return loop.first_estimate()
+            return loop.without_blade_elements()
 
         # A schedule is no feedback, so rotor speed and blade pitch are held at its values.
         performance = self._performance(model, speed)
@@ -176,7 +181,8 @@ class ControlledTurbine:
         They are fitted to any linearisations. `speed` is the wind speed [m/s] for the table.
         """
         performance = self._from_table(model, speed)
-        if model.aerodynamics is not None and (self.loads == "blades" or performance is None):
+        prefers_blades = self.blade_elements and self.loads == "blades"
+        if model.aerodynamics is not None and (prefers_blades or performance is None):
             performance = _rigid_performance(model)
         if performance is None:
             raise ModelError("the operating rotor needs AeroDyn's blade data or a rotor table")
@@ -367,7 +373,7 @@ class _ClosedLoop:
         )
 
     def without_blade_elements(self) -> TurbinePoint:
-        """Return the turbine of a model without blade data, from linearisations or a table."""
+        """Return the turbine with constant matrices, from linearisations or a table."""
         point = self._simulate(wind_factor=np.cos(self.operation.yaw_error))
 
         # The passive turbine has all loads except the thrust and torque, which the signals supply.
@@ -422,9 +428,9 @@ class _ClosedLoop:
         gives them sampling errors, `mean_errors` and `std_error`, which are zero in steady wind.
         """
         in_wind = RotorInWind(
-            # `refinement` divides the time step. Without blade data, this simulation supplies the
-            # blade-passing thrust, which the full step overestimates.
-            refinement=1 if self.model.aerodynamics else 2,
+            # `refinement` divides the time step. Without blade elements, this simulation supplies
+            # the blade-passing thrust, which the full step overestimates.
+            refinement=1 if self.turbine.uses_blades(self.model) else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,
             disk_wind_std=self.disk_wind_std,

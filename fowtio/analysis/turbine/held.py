@@ -97,7 +97,8 @@ def held_point(
     """
     position = {**(position or {}), **held}
     turbine = aeroelastic_turbine(model, operation, settings, position, inflow=inflow)
-    note = held_note("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
+    assert model.aerodynamics is not None
+    note = held_note(model.aerodynamics.name, operation.wind_speed, **held)
     linearise_at = partial(held_point, model, operation, settings, held, inflow, alerts)
     return TurbinePoint(
         matrices=turbine.matrices, notes=(note, *alerts), mounted=turbine, linearise_at=linearise_at

@@ -19,8 +19,9 @@ _HIGHEST_RATIO = 2.0  # tip-speed ratio of an idling rotor, whose induction is n
 _NO_WIND_LOADS = Alert(
     severity=WARNING,
     code="wind",
-    message="The parked turbine has no wind loads, because the model has no AeroDyn data.",
-    remedy="Name AeroDyn's file (AeroFile) or a Deck for load cases with a parked rotor in wind.",
+    message="The parked turbine has no wind loads, because the model has no blades.",
+    remedy="Name ElastoDyn's file (EDFile), and with it AeroDyn's file (AeroFile), linearisations"
+    " in wind, or a controller with its rotor table.",
     effect=1.0,
 )
 
@@ -56,15 +57,14 @@ def _at_position(
         "blade_pitch": (operation.parked or model.standstill).blade_pitch,
     }
     turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor_state})
-    has_tower_drag = model.aerodynamics is not None and model.aerodynamics.tower is not None
-    parts = "blades and tower" if has_tower_drag else "the blades, and none on the tower"
-    note: str | Alert = f"parked turbine in wind: loads of AeroDyn's polars on {parts}"
-    if turbine.air is None:
-        note = (
-            _NO_WIND_LOADS
-            if operation.wind_speed
-            else "parked turbine from the structural data, no air"
-        )
+    note: str | Alert = "parked turbine from the structural data, no air"
+    if turbine.air is not None:
+        aerodynamics = turbine.air.aerodynamics
+        source = "the generic rotor" if aerodynamics.is_generic else "AeroDyn's polars"
+        parts = "blades and tower" if aerodynamics.tower else "the blades, and none on the tower"
+        note = f"parked turbine in wind: loads of {source} on {parts}"
+    elif operation.wind_speed:
+        note = _NO_WIND_LOADS
     return TurbinePoint(
         matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
         notes=(note,),

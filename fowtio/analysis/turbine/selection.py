@@ -21,7 +21,7 @@ from model.turbine.structure.channels import YAW_BEARING_FORCES
 from model.turbine.structure.interface import MatrixTurbine
 from model.turbine.structure.turbine import mounted
 
-# In the scorecard's studies without blade data, a DEL of each is 24 to 66 % below OpenFAST's.
+# In the scorecard's studies with constant matrices, a DEL of each is 24 to 66 % below OpenFAST's.
 _NEED_BLADES = (
     *("PtfmRoll", "TTDspSS", "NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"),
     *("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMxt", "YawBrMxp"),
@@ -62,9 +62,9 @@ def has_given_hub_loads(model: Model, operation: Operation) -> bool:
 
 
 def underestimated_channels(model: Model, operation: Operation) -> tuple[str, ...]:
-    """Return the channels that vary too little in turbulence if a model has no blade data."""
+    """Return the channels that vary too little in turbulence without blade elements."""
     turbulent = operation.parked is None and operation.wind_speed > 0 and operation.turbulence
-    if not turbulent or model.aerodynamics is not None:
+    if not turbulent or is_aeroelastic(model, operation):
         return ()
     # The forces of the yaw bearing lack the same rotor loads as those of the tower base.
     return _NEED_BLADES + (YAW_BEARING_FORCES if model.options.extras.all_components else ())

@@ -38,6 +38,7 @@ _ADJUSTABLE = (
     "tower.nodes",
     "rotor.hub_mass",
 )
+_PARKED_ONLY = "aerodynamics.tower"  # the option TowerDrag, which leaves the matrices as they are
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -126,7 +127,8 @@ class TabulatedTurbine:
             replace(self.structure, platform=model.platform), model.structure
         )
         if turbine.wind_speed > 0:
-            changed_names += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
+            of_air = differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
+            changed_names += tuple(name for name in of_air if name != _PARKED_ONLY)
             changed_names += differences(self.air_density, model.air_density, "air_density")
         adjustable = _POSITIONS if model.equivalent_structure else _ADJUSTABLE
         if fixed := [name for name in changed_names if not name.startswith(adjustable)]:

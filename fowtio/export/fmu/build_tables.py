@@ -14,6 +14,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.analysis.wind import turbulence_intensity, wind_grid
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import MAX_SUBSTEP
@@ -658,7 +659,7 @@ def _rotor(
     # The thrust and torque coefficients allow for the σ of the wind within the rotor disk.
     performance = controlled.performance(controlled.disk_wind_std)
     stopping = None
-    if model.aerodynamics is not None:
+    if model.aerodynamics is not None and is_aeroelastic(model, points[case_index].operation):
         # Blade elements extend these coefficients to feather and standstill, for a shutdown.
         blades = model.aerodynamics.blade_elements(model.rotor)
         stopping = StoppingRotor(blades, points[case_index].structure, performance)

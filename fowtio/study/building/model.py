@@ -54,7 +54,6 @@ from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.read import with_turbine
 from fowtio.study.turbine.structure import KnownTurbine
-from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
 from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.member_qtf import DriftMembers
@@ -67,7 +66,6 @@ from model.sizing.broken_line import power_cables
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper
-from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import TurbineStructure, YawBearing
 
 _CONTROLLER_INPUTS = ("pcmode", "vscontrl", "vs_", "dll_filename", "dll_infile")
@@ -125,7 +123,7 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     """
     deck = source.deck
     parts = source.study.parts
-    of_study = given(YawSpr=parts.yaw_stiffness)
+    of_study = given(YawSpr=source.original.yaw_bearing.stiffness or None)
     entries: tuple[Entry, ...] = ()
     if deck is not None:
         entries = input_coverage(
@@ -219,7 +217,7 @@ def _read(study: Study) -> Model:
     mooring = study_mooring(study, deck, modules)
     turbine = study_turbine(study, modules, files, hydro)
     model_fields = _of_modules(modules)
-    model_fields |= _of_deck(deck) if deck else _of_single_files(study, modules, files, turbine)
+    model_fields |= _of_deck(deck) if deck else _of_single_files(study, turbine)
     members = study_members(study, modules)
     model_fields["drag"] = drag_members(members, modules.density)
     model_fields["hull"], hull_notes = study_hull(study, modules, turbine.structure)
@@ -237,7 +235,9 @@ def _read(study: Study) -> Model:
     # Compute the cached modal equations of an elastic hull now, so that all load cases and copies
     # of the model share them.
     _ = model.hull_loads
-    model, turbine_notes = with_turbine(model, study, original_deck or modules, turbine, files)
+    model, turbine_origin, turbine_notes = with_turbine(
+        model, study, original_deck or modules, turbine, files
+    )
     model, qtf_notes = _with_second_order(model, study, modules)
     model, tower_notes = with_study_tower(model, study)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
@@ -250,6 +250,7 @@ def _read(study: Study) -> Model:
         members=members,
         original=model,
         load_cases=cases,
+        turbine_origin=turbine_origin,
         notes=notes,
     )
     return replace(model, source=source)
@@ -337,15 +338,9 @@ def _of_modules(modules: Modules) -> dict[str, Any]:
     return values
 
 
-def _of_single_files(
-    study: Study, modules: Modules, files: Sequence[LinFiles], turbine: KnownTurbine
-) -> dict[str, Any]:
+def _of_single_files(study: Study, turbine: KnownTurbine) -> dict[str, Any]:
     """Return the arguments of `Model` that a study without a deck adds to those of its modules."""
     values = given(air_density=study.parts.air_density)
-    if files:  # the tower has the modes that all linearisations have
-        free = modules.elastodyn.dofs if modules.elastodyn else PLATFORM_DOFS
-        modes = (m for m in TOWER_MODES if all(m in row.inputs.modes for row in files))
-        values["dofs"] = (*(dof for dof in PLATFORM_DOFS if dof in free), *modes)
     if elastodyn := turbine.elastodyn:
         azimuth = elastodyn.locked_azimuth or 0.0
         values["standstill"] = Parked(blade_pitch=elastodyn.blade_pitch, azimuth=azimuth)

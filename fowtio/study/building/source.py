@@ -17,6 +17,7 @@ from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.modules import Modules
 from fowtio.study.operability import why_no_operation
 from fowtio.study.study_file import Study
+from fowtio.study.turbine.choice import TurbineOrigin
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.strip.members import Members
@@ -38,6 +39,8 @@ class Source:
         The model as it was read.
     load_cases : tuple of LoadCase
         Those of the study or, if it has none, the sea and wind of the deck.
+    turbine_origin : TurbineOrigin or None
+        Which model the turbine is, and what the linearisation files gave it.
     notes : tuple of str or Alert
         Assumptions that were made when the files were read.
     inputs : tuple of Entry
@@ -52,6 +55,7 @@ class Source:
     members: Members
     original: Model
     load_cases: tuple[LoadCase, ...]
+    turbine_origin: TurbineOrigin | None = None
     notes: tuple[str | Alert, ...] = ()
     inputs: tuple[Entry, ...] = ()
     files: tuple[Path, ...] = ()

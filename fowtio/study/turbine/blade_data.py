@@ -27,12 +27,13 @@ from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.structure import KnownTurbine
 from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aero.generic_blade import generic_tower
 
 _SAME_SHEAR = 0.005
 
 
 def with_blade_data(
-    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine
 ) -> tuple[Model, list[str | Alert]]:
     """Return a model with the blades, the tower drag and the air of AeroDyn's file, with notes.
 
@@ -50,18 +51,24 @@ def with_blade_data(
     if study.parts.aerodyn is None:
         return model, []
     assert known.elastodyn is not None  # see missing_inputs
-    shear, notes = _linearised_shear(study, files)
-    if study.parts.inflowwind:
-        inflow = read_inflowwind(study.parts.inflowwind)
-        shear, notes = inflow.shear(model.structure.hub_height, study.settings.duration), []
-        model = replace(model, upflow=inflow.upflow)
     model = replace(
         model,
         aerodynamics=read_aerodyn(study.parts.aerodyn, known.elastodyn.path),
         air_density=air_density_of(read_input(study.parts.aerodyn), model.air_density),
-        shear=shear,
     )
-    return model, notes + _moved_blade(study.parts.aerodyn)
+    return model, _moved_blade(study.parts.aerodyn)
+
+
+def with_mean_wind(
+    model: Model, study: Study, files: Sequence[LinFiles]
+) -> tuple[Model, list[str | Alert]]:
+    """Return a model without a deck in the wind of InflowFile or of the .lin files, with notes."""
+    if study.parts.inflowwind:
+        inflow = read_inflowwind(study.parts.inflowwind)
+        shear = inflow.shear(model.structure.hub_height, study.settings.duration)
+        return replace(model, shear=shear, upflow=inflow.upflow), []
+    shear, notes = _linearised_shear(study, files)
+    return replace(model, shear=shear), notes
 
 
 def _moved_blade(aerodyn: Path | None) -> list[str | Alert]:
@@ -83,12 +90,18 @@ def with_tower_drag(model: Model, study: Study, deck: Deck | None) -> Model:
     wanted = study.options.tower_drag
     if wanted == "deck":
         return model
-    path = deck.aerodyn if deck else study.parts.aerodyn
-    if model.aerodynamics is None or path is None:
+    if (aerodynamics := model.aerodynamics) is None:
         text = f"TowerDrag {wanted} needs AeroDyn's files; name a Deck with them, or an AeroFile"
         raise CaseError([Problem(text, study.path)])
-    tower = read_tower_drag(path) if wanted == "yes" else None
-    return replace(model, aerodynamics=replace(model.aerodynamics, tower=tower))
+    if wanted == "no":
+        tower = None
+    elif aerodynamics.is_generic:
+        tower = aerodynamics.tower or generic_tower(model.tower)
+    else:
+        path = deck.aerodyn if deck else study.parts.aerodyn
+        assert path is not None
+        tower = read_tower_drag(path)
+    return replace(model, aerodynamics=replace(aerodynamics, tower=tower))
 
 
 def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, list[str | Alert]]:
@@ -122,44 +135,39 @@ def dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
 
 
 def held_turbine(
-    study: Study, files: Sequence[LinFiles], points: Mapping[LinFiles, TurbinePoint]
+    study: Study,
+    deck: Deck | None,
+    pitches: Mapping[LinFiles, float],
+    points: Mapping[LinFiles, TurbinePoint],
 ) -> HeldTurbine:
     """Return a blade-element turbine whose rotor speed and pitch are held as linearised.
 
-    `files` are the linearisations in wind, and `points` has the turbines that they determine.
-
-    Raises
-    ------
-    CaseError
-        The files do not state the blade pitch.
+    `pitches` has the blade pitch [rad] of each linearisation in wind, and `points` has the turbines
+    that these files determine.
     """
-    pitches = tuple(row.blade_pitch(default=np.nan) for row in files)
-    for row, pitch in zip(files, pitches, strict=True):
-        if np.isnan(pitch):
-            text = (
-                f"AeroFile needs the blade pitch, which {row.name} does not state; linearise with"
-                " BldPitch1 as an output"
-            )
-            raise CaseError([Problem(text, study.path, row.entry.line)])
+    files = list(pitches)
     return HeldTurbine(
         wind_speeds=tuple(row.entry.wind_speed for row in files),
-        rotor_speeds=tuple(float(np.mean([r.rotor_speed for r in row.records])) for row in files),
-        blade_pitches=pitches,
+        rotor_speeds=tuple(row.rotor_speed for row in files),
+        blade_pitches=tuple(pitches.values()),
         surge_forces=tuple(_surge_force(points[row]) if row in points else np.nan for row in files),
-        inflow=dynamic_inflow(study, deck=None),
+        inflow=dynamic_inflow(study, deck),
     )
 
 
 def blade_data_alerts(
-    model: Model, study: Study, files: Sequence[LinFiles], points: Mapping[LinFiles, TurbinePoint]
+    model: Model,
+    study: Study,
+    pitches: Mapping[LinFiles, float],
+    points: Mapping[LinFiles, TurbinePoint],
 ) -> tuple[Alert, ...]:
     """Warn if the blade data do not give the largest mean wind load of the linearisations."""
-    rows = [row for row in files if row in points and np.isfinite(row.blade_pitch(np.nan))]
+    rows = [row for row, pitch in pitches.items() if row in points and np.isfinite(pitch)]
     if not rows:
         return ()
     row = max(rows, key=lambda row: _surge_force(points[row]))
-    operation = Operation(row.entry.wind_speed)
-    return held_turbine(study, [row], points).force_alerts(model, operation, study.settings)
+    held = held_turbine(study, None, {row: pitches[row]}, points)
+    return held.force_alerts(model, Operation(row.entry.wind_speed), study.settings)
 
 
 def _surge_force(point: TurbinePoint) -> float:

@@ -33,6 +33,7 @@ from model.turbine.structure.elastic_base import BaseModes
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
 SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
+IDLING = 0.1  # rad/s
 _AT_REST = 0.01  # rad/s
 _FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn"}  # by the prefix of their states
 
@@ -118,6 +119,21 @@ class LinFiles:
     def lacks_wind_loads(self) -> bool:
         """Whether they are in wind with surge or pitch locked, whose equations hold these loads."""
         return self.entry.wind_speed > 0 and not {"surge", "pitch"} <= set(self.inputs.dofs)
+
+    @property
+    def rotor_speed(self) -> float:
+        """The mean of the rotor speeds at all azimuths [rad/s]."""
+        return float(np.mean([record.rotor_speed for record in self.records]))
+
+    @property
+    def is_turning(self) -> bool:
+        """Whether the rotor turns faster than an idling one."""
+        return self.rotor_speed >= IDLING
+
+    @property
+    def gives_rotor_loads(self) -> bool:
+        """Whether they have the loads of a rotor that operates in wind."""
+        return self.entry.wind_speed > 0 and self.is_turning and not self.lacks_wind_loads
 
     def blade_pitch(self, default: float) -> float:
         """Return the blade pitch [rad] at the operating point, of an input or an output."""

@@ -18,7 +18,7 @@ from fowtio.alerts import Alert, severity_of
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.turbine_point import TurbinePoint
-from fowtio.study.turbine.lin_files import FAST7, LinFiles, record_alerts
+from fowtio.study.turbine.lin_files import FAST7, IDLING, LinFiles, record_alerts
 from fowtio.study.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass
 from model.dynamics.dofs import platform_rotation, reindex
@@ -27,6 +27,16 @@ from model.reuse import cached_property
 from model.turbine.linearisation import separation
 from model.turbine.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
 from model.turbine.linearisation.derivatives import PITCH, TORQUE, WIND, Derivatives
+from model.turbine.linearisation.generic_rotor import (
+    MEAN,
+    PER_PITCH,
+    PER_SPEED,
+    PER_WIND,
+    SHAFT_TORQUE,
+    SURGE_FORCE,
+    THRUST,
+    LinearisedLoads,
+)
 from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
 from model.turbine.linearisation.mbc import mean_mass
 from model.turbine.linearisation.mean_load import MeanLoads
@@ -55,7 +65,6 @@ SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed stat
 STEADY_BLADES = 3.0  # m/s² at their tips; an undeflected blade has 10 to 50
 UPRIGHT = 0.2  # deg, of a locked rotation; 2° change the pitch period of a spar by 3 %
 PITCH_STEP = 0.01  # rad
-IDLING = 0.1  # rad/s
 WIND_RTOL = 0.25  # of a thrust or its derivative, between two ways to obtain it
 _SURGE_AND_PITCH = [0, 4]  # indices of the platform motions, and of the loads Fx and My
 
@@ -184,6 +193,68 @@ class LinearisedTurbine:
             generator_torque=derivatives.input_point(TORQUE) or 0.0,
             thrust=thrust,
         )
+
+    @cached_property
+    def aerodynamic_loads(self) -> LinearisedLoads:
+        """The loads of the rotor, which must turn in wind, for the fit of a generic one."""
+        turbine = self._about_reference_point
+        surge = 0
+        steady = self._steady_loads
+        loads = np.full((3, 4), np.nan)
+        if np.isfinite(self._rotor_thrust):
+            loads[THRUST, MEAN] = steady.thrust
+        # FAST v7 has no drag of the tower, so its thrust gives the surge force.
+        if self._determines_surge_force or self.files.links(FAST7) or np.isnan(self._rotor_thrust):
+            loads[SURGE_FORCE, MEAN] = steady.force[surge]
+        loads[SHAFT_TORQUE, MEAN] = steady.torque or np.nan
+
+        # The generalised forces (dofs, 3) per unit of wind speed, blade pitch and rotor speed
+        slopes = np.full((len(turbine.dofs), 3), np.nan)
+        if self._derivatives.input_point(WIND) is not None:
+            slopes[:, 0] = turbine.wind_force
+        if turbine.controls and (self._has_blade_masses or not self._blades_accelerate):
+            slopes[:, 1] = turbine.controls.force
+        if (spin := self._spin) is not None:
+            slopes[:, 2] = -turbine.damping @ spin
+            # The derivative of the torque by the rotor speed may contain a torque controller.
+            loads[SHAFT_TORQUE, [PER_WIND, PER_PITCH]] = spin @ slopes[:, :2] / self._torque_scale
+        loads[SURGE_FORCE, [PER_WIND, PER_PITCH, PER_SPEED]] = slopes[surge]
+
+        position = dict(zip(turbine.dofs, turbine.point.tolist(), strict=True))
+        position.pop(GENERATOR, None)
+        return LinearisedLoads(
+            wind_speed=turbine.wind_speed,
+            rotor_speed=turbine.rotor_speed,
+            pitch=self.files.blade_pitch(np.nan),
+            shear=self.files.shear,
+            position=position,
+            loads=loads,
+        )
+
+    @property
+    def _spin(self) -> np.ndarray | None:
+        """The motion (dofs,) that turns the rotor about its shaft by 1 rad; None if it is locked.
+
+        It is the generator's motion, or else a rotation of the whole turbine.
+        """
+        derivatives = self._derivatives
+        if GENERATOR in derivatives.dofs:
+            return reindex(np.ones(1), (GENERATOR,), derivatives.dofs)
+        if not derivatives.free[:6].all():
+            return None
+        return reindex(self._separation.hub.spin, PLATFORM_DOFS, derivatives.dofs)
+
+    @property
+    def _torque_scale(self) -> float:
+        """The factor by which an error of the rotor's inertia has scaled the generator's equation.
+
+        The input of the generator torque measures it.
+        """
+        derivatives = self._derivatives
+        if GENERATOR not in derivatives.dofs or derivatives.input_point(TORQUE) is None:
+            return 1.0
+        per_generator_torque = self._separation.forces[derivatives.dofs.index(GENERATOR), TORQUE]
+        return -per_generator_torque / self._known.structure.drivetrain.torque_ratio
 
     @property
     def _known(self) -> KnownTurbine:
@@ -694,6 +765,18 @@ class LinearisedTurbine:
         torque = self._mean_torque(thrust, balanced)
         return _SteadyLoads(evidence.force(thrust, torque, balanced), thrust, torque)
 
+    @property
+    def _rotor_thrust(self) -> float:
+        """The thrust [N] without the tower's drag, from the study or an output; otherwise NaN."""
+        return _first_known(self.files.entry.thrust, self._mean_loads.rotor_thrust)
+
+    @property
+    def _determines_surge_force(self) -> bool:
+        """Whether the platform's equation or the tower-base shear gives the whole surge force."""
+        surge = 0
+        is_known = self._balanced_components() | self._separation.measured
+        return self._derivatives.mean_acceleration is not None and bool(is_known[surge])
+
     def _mean_thrust(self, balanced: np.ndarray) -> float:
         """Return the thrust [N] from the study, the outputs, the surge balance, or an estimate.
 
@@ -705,7 +788,7 @@ class LinearisedTurbine:
         surge = 0
         constant, per_thrust, _ = loads.model[surge]
         balance_thrust = (loads.balance[surge] - constant) / per_thrust
-        of_rotor = _first_known(self.files.entry.thrust, loads.rotor_thrust)
+        of_rotor = self._rotor_thrust
         of_balance = balance_thrust if balanced[surge] else None
         thrust = _first_known(of_rotor, loads.base_thrust, of_balance)
         if np.isnan(thrust):
@@ -714,11 +797,7 @@ class LinearisedTurbine:
             self._notes.append(self._tower_drag_alert(thrust))
             return thrust
 
-        if (
-            self._derivatives.mean_acceleration is None
-            or not (balanced | loads.separation.measured)[surge]
-        ):
-            # Neither the platform's equation nor the tower-base shear gives the whole surge force.
+        if not self._determines_surge_force:
             self._notes.append(
                 f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
                 " of the tower and the moment of wind shear"

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.model import ALL_DOFS, Model, TurbineModel
+from fowtio.analysis.model import NAME_ELASTODYN, Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -31,8 +32,12 @@ from fowtio.study.turbine.blade_data import (
     dynamic_inflow,
     held_turbine,
     with_blade_data,
+    with_mean_wind,
     with_tower_drag,
 )
+from fowtio.study.turbine.choice import TurbineOrigin, turbine_origin, why_matrices
+from fowtio.study.turbine.dofs import has_modes, study_dofs
+from fowtio.study.turbine.fitted_rotor import fit_alerts, rotor_fit
 from fowtio.study.turbine.generic import generic_controller
 from fowtio.study.turbine.lin_deck import (
     deck_alerts,
@@ -46,118 +51,221 @@ from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
 from model.turbine.aero.performance import spinning_inertia
 from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
+from model.turbine.linearisation.generic_rotor import LinearisedLoads
 from model.turbine.linearisation.pitch import pitch_actuator
 from model.turbine.linearisation.rotor import FreeRotor
-from model.turbine.linearisation.turbine import GENERATOR, fixed_frame, mechanical_dofs
-from model.turbine.structure.kinematics import ROTOR_DOFS
+from model.turbine.linearisation.turbine import GENERATOR, yaw_bearing_of
 from model.turbine.structure.turbine import Drivetrain
 
 INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
 
 
+class StudyTurbine(NamedTuple):
+    """A model with the turbine of its study, where that turbine comes from, and notes on it."""
+
+    model: Model
+    origin: TurbineOrigin
+    notes: list[str | Alert]
+
+
+class _Linearised(NamedTuple):
+    """What the linearisation files give; files that the blade model replaces may give nothing."""
+
+    points: dict[LinFiles, TurbinePoint]  # the turbine with rotor speed and pitch held
+    rotors: list[FreeRotor]  # the turbine in wind with a free generator, for a closed loop
+    loads: dict[LinFiles, LinearisedLoads]  # of the turning rotor, for a generic one
+    problems: dict[LinFiles, str]  # why the other files give no turbine
+
+
 def with_turbine(
     model: Model, study: Study, modules: Modules, known: KnownTurbine, files: Sequence[LinFiles]
-) -> tuple[Model, list[str | Alert]]:
-    """Return a model with the turbine of a study, and notes on what could not be read.
+) -> StudyTurbine:
+    """Return a model with the turbine of a study.
 
-    `known` is the turbine's structure, and `files` are the .lin files of each wind speed. The model
-    gets a turbine of tabulated matrices, one with held speed and pitch, or a controlled one.
+    `known` is the turbine's structure, and `files` are the .lin files of each wind speed. The
+    operating turbine is either the blade model, with AeroDyn's blades or a generic rotor, or it has
+    the matrices of the files. A controller can close the loop with both.
     """
     deck = modules if isinstance(modules, Deck) else None
-    model, notes = _with_aerodynamic_data(model, study, deck, known, files)
-    controller, rotor_table = _controller(study, deck, modules.servodyn)
+    if study.rotor and study.rotor.path and model.equivalent_structure:
+        raise ModelError(f"{study.path}: RotorTable needs the structure; {NAME_ELASTODYN}")
+    model, notes = with_blade_data(model, study, deck, known)
+    can_fit = not model.equivalent_structure and any(row.gives_rotor_loads for row in files)
+    has_blades = can_fit or model.aerodynamics is not None
+    controller, table_path = _controller(study, deck, modules.servodyn, has_blades)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
-    # With a controller or blade data, the files in wind are not tabulated, because a rotor model
-    # replaces them. They follow those in calm air.
-    calm_count = sum(row.entry.wind_speed == 0 for row in files)
-    of_rotor_model = files[calm_count:] if closed_loop or study.parts.aerodyn else []
-    replaced = of_rotor_model if model.aerodynamics is not None else []
-    # `by_row` has the turbine's matrices at each wind speed of the files, and `rotors` the
-    # linearised rotors that a closed loop needs. Base modes are those of an elastic substructure.
-    by_row, rotors, unused = _linearised(model, study, deck, known, files, closed_loop, replaced)
-    points = list(by_row.values())
-    if model.hull is None and study.options.hull_modes != 0:
-        modes = next((point.base_modes for point in points if point.base_modes), None)
-        model = replace(model, base_modes=modes)
-        notes += substructure_notes(files, modes)
-
-    in_wind = [by_row[row] for row in of_rotor_model if row in by_row]
-    tabulated = _tabulated(model, study, points[: len(points) - len(in_wind)])
-
-    if study.dofs is None and deck is None and files:
-        model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, files, by_row)))
-    elif not tabulated:
-        model = _with_elastodyn_dofs(model, study, deck, known)
-    if replaced:
-        notes += unused
-        notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
-
-    # Without a controller, rotor speed and blade pitch are held.
-    if controller is None and of_rotor_model:
-        notes.append("with AeroFile, the linearisations in wind give only rotor speed and pitch")
-        held = held_turbine(study, of_rotor_model, by_row)
-        return replace(model, turbines=(*tabulated, held)), notes
-    if controller is None:
-        if deck is not None and deck.aerodynamics and not tabulated:
-            notes.append(why_no_operation(deck))
-        return replace(model, turbines=tabulated), notes
-
-    # With a controller, blade data, a rotor table or the linearised rotors give the loads.
-    if model.equivalent_structure:
-        model = replace(model, drivetrain=_drivetrain(study, rotors))
-    controlled = ControlledTurbine(
-        table=read_rotor_table(rotor_table) if rotor_table else None,
-        loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
-        inflow=dynamic_inflow(study, deck),
-        control_step=_control_step(deck, modules.servodyn),
-    )
-    if replaced:
-        notes.append(
-            "the turbine in wind is that of ElastoDyn's and AeroDyn's files; the linearisations in"
-            " wind only check it"
-        )
-        notes += blade_data_alerts(model, study, replaced, by_row)
-    elif rotors:
-        controlled = replace(
-            controlled,
-            linearised=tuple(rotor.derivatives(model.drivetrain.torque_ratio) for rotor in rotors),
-            remainder=_remainder(model, in_wind, rotors),
-        )
-
-    if isinstance(controller, RotorSchedule):
-        model, controller, tuning_notes = _scheduled(model, study, modules, controlled, controller)
-        notes += tuning_notes
-    if isinstance(controller, RotorController):
-        controller, actuator_notes = _with_actuator(controller, files[calm_count:])
-        notes += actuator_notes
-    if study.parts.controller and rotor_table:
-        notes.append(f"the rotor performance table of the controller is {rotor_table}")
-    notes += _inertia_alerts(model, rotors)
-    turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
-    return replace(model, turbines=turbines, controller=controller), notes
-
-
-def _with_aerodynamic_data(
-    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
-) -> tuple[Model, list[str | Alert]]:
-    """Return the model with its thrust table, blade data and tower drag, and notes on them."""
+    table = read_rotor_table(table_path) if table_path else None
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
-    if study.rotor and study.rotor.path:
-        study.require_deck("a RotorTable")
-    model, notes = with_blade_data(model, study, deck, known, files)
-    return with_tower_drag(model, study, deck), notes
+    any_table = table or model.thrust_table
+    reason = why_matrices(
+        model, study, files, has_control=controller is not None, has_table=any_table is not None
+    )
+    by_blades = not reason
+
+    # Even if the blade model replaces the matrices, the files give parts of the turbine.
+    in_wind = [row for row in files if row.entry.wind_speed > 0]
+    replaced = in_wind if by_blades else []
+    linearised = _linearised(model, study, deck, known, files, closed_loop, replaced)
+    model, contributions, part_notes = _with_linearised_parts(model, study, linearised.points)
+    notes += part_notes
+    if closed_loop and model.equivalent_structure:
+        model = replace(model, drivetrain=_drivetrain(study, linearised.rotors))
+
+    # Without blade data, a generic rotor gives the wind loads, at least those of a parked turbine.
+    pitches = {row: row.blade_pitch(np.nan) for row in in_wind}
+    lacks_blades = model.aerodynamics is None and not model.equivalent_structure
+    if lacks_blades and (linearised.loads or any_table):
+        fit = rotor_fit(model, list(linearised.loads.values()), any_table)
+        model = replace(model, aerodynamics=fit.aerodynamics)
+        pitches |= dict(zip(linearised.loads, fit.pitches.tolist(), strict=True))
+        contributions += ["the loads to which the generic rotor is fitted"] * bool(linearised.loads)
+        notes += fit_alerts(fit, any_table)
+    if by_blades and (model.aerodynamics is None or _lacks_pitch(controller, pitches)):
+        _raise_problems(study, linearised.problems)
+    model = with_tower_drag(model, study, deck)
+    if deck is None and model.aerodynamics is not None:
+        model, wind_notes = with_mean_wind(model, study, files)
+        notes += wind_notes
+
+    # The remaining files are a table of matrices. In closed loop, those in wind are a table apart.
+    model = replace(model, dofs=study_dofs(model, study, deck, known, files, by_blades))
+    own = {row: point for row, point in linearised.points.items() if row not in replaced}
+    if by_blades:
+        own = {row: point for row, point in own.items() if has_modes(point, model)}
+        notes += _notes_on_replaced(linearised, [row for row in files if row not in own])
+    open_loop = [point for row, point in own.items() if not (closed_loop and row in in_wind)]
+    turbines: tuple[TurbineModel, ...] = _tabulated(model, study, open_loop)
+    contributions = [*_matrices_at(own), *contributions]
+
+    if controller is not None:
+        has_rotor_table = study.rotor is not None and not closed_loop
+        uses_table = has_rotor_table and not (by_blades and _is_generic(model))
+        controlled = ControlledTurbine(
+            table=table,
+            loads="table" if uses_table else study.options.rotor_loads,
+            blade_elements=by_blades,
+            inflow=dynamic_inflow(study, deck),
+            control_step=_control_step(deck, modules.servodyn),
+        )
+        if closed_loop and not by_blades:
+            in_wind_points = [own[row] for row in in_wind]
+            controlled = _with_matrices(model, controlled, in_wind_points, linearised.rotors)
+        model, control_notes = _with_control(model, study, modules, controlled, controller, in_wind)
+        notes += [*control_notes, *_inertia_alerts(model, linearised.rotors)]
+        turbines += model.turbines
+        if replaced and not _is_generic(model):
+            notes += blade_data_alerts(model, study, pitches, linearised.points)
+    elif replaced:
+        turbines += (held_turbine(study, deck, pitches, linearised.points),)
+        contributions.append("rotor speed and blade pitch")
+    elif deck is not None and deck.aerodynamics and not turbines:
+        notes.append(why_no_operation(deck))
+    if replaced and not _is_generic(model):
+        contributions.append("a check of the mean wind load")
+
+    model = replace(model, turbines=turbines)
+    return StudyTurbine(model, turbine_origin(model, study, reason, contributions), notes)
 
 
-def _with_elastodyn_dofs(
-    model: Model, study: Study, deck: Deck | None, known: KnownTurbine
-) -> Model:
-    """Return the model with the rotor DOFs of ElastoDyn's file, unless the study lists the DOFs."""
-    if deck is not None and study.dofs in (None, ALL_DOFS):
-        return _with_rotor_dofs(model, deck.elastodyn.dofs, deck.elastodyn.rotor_dofs)
-    if deck is None and study.dofs is None and known.elastodyn:
-        return _with_rotor_dofs(model, model.dofs, known.elastodyn.rotor_dofs)
-    return model
+def _is_generic(model: Model) -> bool:
+    return model.aerodynamics is not None and model.aerodynamics.is_generic
+
+
+def _lacks_pitch(controller: object, pitches: Mapping[LinFiles, float]) -> bool:
+    """Return whether neither a controller nor the files nor the fit give a blade pitch."""
+    return controller is None and bool(np.isnan(list(pitches.values())).any())
+
+
+def _raise_problems(study: Study, problems: Mapping[LinFiles, str]) -> None:
+    """Raise CaseError with the reasons why rows of table LINEARISATIONS give no turbine, if any."""
+    if problems:
+        raise CaseError(
+            [Problem(text, study.path, row.entry.line) for row, text in problems.items()]
+        )
+
+
+def _matrices_at(files: Collection[LinFiles]) -> list[str]:
+    """Return a phrase on the wind speeds whose matrices are used; none without any."""
+    speeds = ", ".join(f"{row.entry.wind_speed:g}" for row in files)
+    return [f"the turbine's matrices at {speeds} m/s"] if files else []
+
+
+def _with_linearised_parts(
+    model: Model, study: Study, points: Mapping[LinFiles, TurbinePoint]
+) -> tuple[Model, list[str], list[str | Alert]]:
+    """Return a model with the elastic hull and the yaw bearing that only the files give.
+
+    The other results are a phrase for each part that was taken, and notes.
+    """
+    taken, notes = [], list[str | Alert]()
+    if model.hull is None and study.options.hull_modes != 0:
+        modes = next((point.base_modes for point in points.values() if point.base_modes), None)
+        model = replace(model, base_modes=modes)
+        notes += substructure_notes(list(points), modes)
+        taken += ["the modes of the hull"] if modes else []
+
+    yawing = (point for point in points.values() if "nacelle_yaw" in point.matrices.dofs)
+    if not model.yaw_bearing.stiffness and (point := next(yawing, None)):
+        bearing = yaw_bearing_of(point.matrices, has_platform_yaw="yaw" not in point.locked)
+        damping = model.yaw_bearing.damping or bearing.damping
+        model = replace(model, yaw_bearing=replace(bearing, damping=damping))
+        taken.append(f"the yaw spring of {bearing.stiffness:.3g} N m/rad")
+    return model, taken, notes
+
+
+def _notes_on_replaced(linearised: _Linearised, files: Sequence[LinFiles]) -> list[str | Alert]:
+    """Return the alerts on files that the blade model replaces, and why some tell it nothing."""
+    notes: list[str | Alert] = [
+        f"the blade model is neither fitted to {row.name} nor checked against it: {problem}"
+        for row, problem in linearised.problems.items()
+    ]
+    points = (linearised.points[row] for row in files if row in linearised.points)
+    return notes + [note for point in points for note in point.notes if isinstance(note, Alert)]
+
+
+def _with_matrices(
+    model: Model,
+    controlled: ControlledTurbine,
+    points: Sequence[TurbinePoint],
+    rotors: Sequence[FreeRotor],
+) -> ControlledTurbine:
+    """Return the turbine of a closed loop with the linearisations in wind, if any.
+
+    The rotor is fitted to their thrust and torque, and the turbine has their other loads.
+    """
+    if not rotors:
+        return controlled
+    torque_ratio = model.drivetrain.torque_ratio
+    remainders = [
+        replace(point, matrices=rotor.remainder(torque_ratio))
+        for point, rotor in zip(points, rotors, strict=True)
+    ]
+    return replace(
+        controlled,
+        linearised=tuple(rotor.derivatives(torque_ratio) for rotor in rotors),
+        remainder=TabulatedTurbine.of(model, remainders),
+    )
+
+
+def _with_control(
+    model: Model,
+    study: Study,
+    modules: Modules,
+    controlled: ControlledTurbine,
+    controller: RotorController | RotorSchedule,
+    files: Sequence[LinFiles],
+) -> tuple[Model, list[str]]:
+    """Return a model with a controlled turbine and its controller or schedule, and notes."""
+    notes = []
+    if isinstance(controller, RotorSchedule):
+        model, controller, notes = _scheduled(model, study, modules, controlled, controller)
+    if isinstance(controller, RotorController):
+        controller, actuator_notes = _with_actuator(controller, files)
+        notes += actuator_notes
+    if study.parts.controller and controlled.table:
+        notes.append(f"the rotor performance table of the controller is {controlled.table.source}")
+    return replace(model, turbines=(controlled,), controller=controller), notes
 
 
 def _scheduled(
@@ -209,27 +317,6 @@ def _tabulated(
     return tuple(TabulatedTurbine.of(model, table) for table in tables if table)
 
 
-def _with_rotor_dofs(model: Model, dofs: Sequence[str], rotor_dofs: Sequence[str]) -> Model:
-    """Return the model with `dofs`, followed by those `rotor_dofs` that its structure has."""
-    elastic = (dof for dof in rotor_dofs if dof in model.structure.rotor_dofs)
-    return replace(model, dofs=(*dofs, *elastic))
-
-
-def _remainder(
-    model: Model, points: Sequence[TurbinePoint], rotors: Sequence[FreeRotor]
-) -> TabulatedTurbine:
-    """Return the linearised turbine less the thrust and torque that the simulated rotor supplies.
-
-    There is one point and one rotor for each linearisation in wind.
-    """
-    torque_ratio = model.drivetrain.torque_ratio
-    remainders = [
-        replace(point, matrices=rotor.remainder(torque_ratio))
-        for point, rotor in zip(points, rotors, strict=True)
-    ]
-    return TabulatedTurbine.of(model, remainders)
-
-
 def _linearised(
     model: Model,
     study: Study,
@@ -238,20 +325,19 @@ def _linearised(
     files: Sequence[LinFiles],
     closed_loop: bool,
     replaced: Sequence[LinFiles],
-) -> tuple[dict[LinFiles, TurbinePoint], list[FreeRotor], list[str]]:
-    """Return the turbine of each linearisation, the free rotors of a closed loop, and notes.
+) -> _Linearised:
+    """Return what the linearisation files give.
 
-    The turbines have rotor speed and pitch held. There is a rotor for each linearisation in wind if
-    `closed_loop` is set, and otherwise none. Files that are `replaced` by the blade model need not
-    determine either; the notes say why they do not.
+    There is a free rotor for each linearisation in wind if `closed_loop` is set, and otherwise
+    none. Files that are `replaced` by the blade model need not determine a turbine or a rotor.
 
     Raises
     ------
     CaseError
         Rows of table LINEARISATIONS do not determine a turbine; all of them are listed.
     """
-    by_blades = study.options.wind_inputs == "blades"
-    if by_blades and (study.turbine or study.rotor):
+    has_node_inputs = study.options.wind_inputs == "blades"
+    if has_node_inputs and (study.turbine or study.rotor):
         raise ModelError(
             "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
             "TurbineFile or RotorTable has none"
@@ -260,25 +346,21 @@ def _linearised(
     # Files without a deck of their own are compared with the study's turbine and floater.
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
-    points = {}
-    rotors = []
-    unused = []
-    problems = []
+    found = _Linearised(points={}, rotors=[], loads={}, problems={})
     for lin_files in files:
         candidates, notes = _candidates(lin_files, deck, of_study)
         is_replaced = lin_files in replaced
-        turbine = LinearisedTurbine(lin_files, candidates, by_blades, is_replaced)
+        turbine = LinearisedTurbine(lin_files, candidates, has_node_inputs, is_replaced)
         try:
             point = turbine.point
             if closed_loop and lin_files.entry.wind_speed > 0:
                 with suppress(ValueError) if is_replaced else nullcontext():
-                    rotors.append(turbine.rotor)
+                    found.rotors.append(turbine.rotor)
         except ValueError as error:
-            if is_replaced:
-                unused.append(f"the blade model is not checked against {lin_files.name}: {error}")
-            else:
-                problems.append(Problem(str(error), study.path, lin_files.entry.line))
+            found.problems[lin_files] = str(error)
             continue
+        if lin_files.gives_rotor_loads:
+            found.loads[lin_files] = turbine.aerodynamic_loads
         notes += tower_alerts(lin_files, point.matrices, candidates.turbine, is_replaced)
         # If the study's tower or top masses differ from the linearised ones, they replace them.
         matrices, changed = with_study_structure(
@@ -288,10 +370,9 @@ def _linearised(
             notes.append(
                 f"{lin_files.name}: {', '.join(changed)} taken from the study, not from LinDeck"
             )
-        points[lin_files] = replace(point, matrices=matrices, notes=(*notes, *point.notes))
-    if problems:
-        raise CaseError(problems)
-    return points, rotors, unused
+        found.points[lin_files] = replace(point, matrices=matrices, notes=(*notes, *point.notes))
+    _raise_problems(study, {r: text for r, text in found.problems.items() if r not in replaced})
+    return found
 
 
 def _candidates(
@@ -313,25 +394,14 @@ def _candidates(
     return Candidates(turbine, partial(subtracted_parts, made_by), certain=True), notes
 
 
-def _common_rotor_dofs(
-    model: Model, files: Sequence[LinFiles], points: Mapping[LinFiles, TurbinePoint]
-) -> list[str]:
-    """Return those of all linearisations; flexible blades filter the blade-passing loads."""
-    # The parked turbine comes from the structure, unless that is only an equivalent one.
-    possible = ROTOR_DOFS if model.equivalent_structure else model.structure.rotor_dofs
-    free = [point.matrices.dofs for point in points.values()]
-    others = (fixed_frame(row.records, model.rotor.blades) for row in files if row not in points)
-    free += [mechanical_dofs(record)[0] for record in others]
-    return [dof for dof in possible if all(dof in dofs for dofs in free)]
-
-
 def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
     """Return the drivetrain of a study without ElastoDyn's file, with ROSCO's gear ratio.
 
     The first linearisation in wind gives the inertia of rotor and generator together, all of which
     is assigned to the generator.
     """
-    assert study.parts.controller is not None
+    if study.parts.controller is None:
+        raise ModelError(f"{study.path}: GenericController needs ElastoDyn's file (EDFile)")
     if not rotors:
         raise ModelError(f"{study.path}: ControllerFile needs linearisations in wind, or EDFile")
     ratio = read_parameters(study.parts.controller).number("WE_GearboxRatio", 1.0)
@@ -365,30 +435,32 @@ def _control_step(deck: Deck | None, servodyn: ServoDyn | None) -> float:
 
 
 def _controller(
-    study: Study, deck: Deck | None, servodyn: ServoDyn | None
+    study: Study, deck: Deck | None, servodyn: ServoDyn | None, has_blades: bool
 ) -> tuple[RotorController | RotorSchedule | None, Path | None]:
-    """Return the controller of a study and the path of its rotor table."""
+    """Return the controller of a study and the path of its rotor table.
+
+    `has_blades` says whether AeroDyn's blades or a generic rotor can take the place of that table.
+    """
     if path := study.parts.controller:
-        return _of_controller_file(path, study, deck, servodyn)
+        return _of_controller_file(path, servodyn, has_blades)
     if study.rotor and study.parts.generic_controller:
-        if not (study.rotor.path or study.parts.aerodyn or (deck and not deck.blade_error)):
+        if not (study.rotor.path or has_blades):
             cause = deck.blade_error if deck else "AeroFile is missing"
             raise ModelError(f"{study.path}: GenericController needs blade data; {cause}")
         return study.rotor.schedule, study.rotor.path
 
     # The study names no controller, so its deck or its RotorTable gives the operation.
     if deck is None:
-        return None, None
+        return (study.rotor.schedule, study.rotor.path) if study.rotor else (None, None)
     return _operation_of_deck(study, deck)
 
 
 def _of_controller_file(
-    path: Path, study: Study, deck: Deck | None, servodyn: ServoDyn | None
+    path: Path, servodyn: ServoDyn | None, has_blades: bool
 ) -> tuple[RotorController, Path | None]:
     """Return the controller of a DISCON.IN and the path of its rotor table; raise FormatError."""
     discon = read_discon(path)
-    has_blade_data = study.parts.aerodyn or (deck and deck.aerodynamics)
-    if discon.performance_file is None and not has_blade_data:
+    if discon.performance_file is None and not has_blades:
         name = read_parameters(path).text("PerfFileName", "none")
         hint = "Put the table beside this file, or correct PerfFileName"
         raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)

@@ -12,6 +12,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import find_paths
@@ -137,7 +138,7 @@ def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Stud
     if model.mooring is not None:
         other = "dynamic" if model.mooring.dynamics is None else "quasi_static"
         yield switch("line dynamics", "LineDynamics", other)
-    if case.wind_speed and model.aerodynamics is not None:
+    if case.wind_speed and model.aerodynamics and not turbine_table(model, case.operation):
         yield switch("tower drag", "TowerDrag", "no" if model.aerodynamics.tower else "yes")
     if point.controlled is not None:
         other = "equilibrium" if dynamic_inflow(study, source.deck) else "dynamic"
@@ -226,7 +227,7 @@ def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[Varie
             possible.append(_varied_wave_height(case))
     if case.wind_speed:
         possible += [_turbulence(result), _yaw_error(case), _wind_direction(case)]
-        if model.aerodynamics is not None:
+        if model.aerodynamics and is_aeroelastic(model, case.operation):
             possible.append(_shear(case, shear_exponent(case, model.shear)))
         if case.parked is not None:
             possible.append(_blade_pitch(case, case.parked))

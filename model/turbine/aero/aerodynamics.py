@@ -39,6 +39,8 @@ class Aerodynamics:
         None if the tower does not disturb the wind at the blades.
     unsteady : UnsteadyAerofoils or None
         None stands for steady polars.
+    is_generic : bool
+        Whether the blades have a usual shape that was fitted to loads, for lack of AeroDyn's files.
     """
 
     blade: BladeSections
@@ -47,6 +49,7 @@ class Aerodynamics:
     tower: TowerDrag | None = None
     tower_influence: TowerInfluence | None = None
     unsteady: UnsteadyAerofoils | None = None
+    is_generic: bool = False
 
     __repr__ = brief_repr
 
@@ -54,6 +57,11 @@ class Aerodynamics:
         root = self.blade.radius[0]
         if not 0 <= self.hub_radius <= root:
             raise ValueError(f"hub_radius is {self.hub_radius:g} m, expected 0 to {root:g} m")
+
+    @property
+    def name(self) -> str:
+        """Where the blades come from, for reports."""
+        return "the generic rotor" if self.is_generic else "blades and aerofoils of AeroDyn"
 
     def on_tower(self, old: Tower, new: Tower, tube: TowerTube | None = None) -> Aerodynamics:
         """Return the aerodynamics with the heights of a `new` tower and the diameter of a tube."""
@@ -91,7 +99,7 @@ class Aerodynamics:
                 self.blade_elements(rotor),
                 rotor_speed=1.0,  # any speed gives the same coefficients
                 air_density=air_density,
-                source="blades and aerofoils of AeroDyn",
+                source=self.name,
             )
         return read_only(self._performance[key])
 

@@ -175,6 +175,8 @@ def rotor_loads(
     rotor_speed: ArrayLike,
     pitch: ArrayLike,
     air_density: float = 1.225,
+    *,
+    frozen_wake: bool = False,
 ) -> RotorLoads:
     """Return the loads of a rotor in steady, horizontal wind.
 
@@ -188,6 +190,8 @@ def rotor_loads(
         The operating points [m/s], [rad/s], [rad]; they are broadcast against each other.
     air_density : float
         Density of the air [kg/m³].
+    frozen_wake : bool
+        Whether the operating points along the last axis keep the induced velocity of the first one.
     """
     blade = rotor.blade
     wind, speed, pitch = np.broadcast_arrays(wind_speed, rotor_speed, pitch)
@@ -200,8 +204,10 @@ def rotor_loads(
     inflow_ratio = flow.axial / np.where(wake_share > 0, flow.tangential, flow.axial)
     wake = _Wake(rotor, inflow_ratio, flow.attitude, flow.from_shaft)
     axial_induction, tangential_induction = wake_share * np.array(wake.induction())
-    axial = flow.axial * (1 - axial_induction)
-    tangential = flow.tangential * (1 + tangential_induction)
+    induced = np.stack([-flow.axial * axial_induction, flow.tangential * tangential_induction])
+    if frozen_wake:
+        induced = induced[..., :1, :]
+    axial, tangential = flow.axial + induced[0], flow.tangential + induced[1]
 
     # The forces are averaged over the azimuth and integrated along the blade.
     force = section_forces(blade, axial, tangential, flow.attitude, air_density).mean(axis=0)

@@ -208,6 +208,11 @@ class RotorFrame:
         """Nacelle rotation (dofs,) about the shaft: the generalised force of a unit torque."""
         return self.axis @ self.rotation
 
+    @property
+    def spin(self) -> NDArray:
+        """The platform motion (6,) that turns the whole turbine by 1 rad about the shaft."""
+        return np.concatenate([np.cross(self.hub, self.axis), self.axis])
+
 
 def rotor_performance(
     table: RotorTable, radius: float, air_density: float, wind_speed: float | None = None

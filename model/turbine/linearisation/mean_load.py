@@ -199,9 +199,7 @@ class MeanLoads:
         hub = self.separation.hub
         if not files.free[:6].all() or files.input_point(WIND) is None:
             return np.nan
-        # The platform velocity (6,) of a unit rotation about the shaft through the hub.
-        spin = np.concatenate([np.cross(hub.hub, hub.axis), hub.axis])
-        d_speed = -hub.axis @ self.damping[:3, :6] @ spin
+        d_speed = -hub.axis @ self.damping[:3, :6] @ hub.spin
         d_wind = hub.axis @ self.wind_force[:3]
         return (files.wind_speed * d_wind + files.record.rotor_speed * d_speed) / 2
 

@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 from model.conventions import freeze
 from model.turbine.linearisation.mbc import azimuth_average, quasi_static
 from model.turbine.linearisation.state_space import Linearisation
+from model.turbine.structure.turbine import TurbineMatrices, YawBearing
 
 # The descriptions of inputs in OpenFAST, then in FAST v7
 WIND_INPUT = "(IfW|AD) Extended input: horizontal wind speed|horizontal hub-height wind speed"
@@ -192,3 +193,16 @@ def output_index(record: Linearisation, channel: str) -> int | None:
     match = re.compile(rf"(\w+ )?({channel})\b", re.IGNORECASE).match  # after OpenFAST's module
     rows = (k for k, name in enumerate(record.output_names) if match(name))
     return next((k for k in rows if np.isfinite(record.output_point[k]).all()), None)
+
+
+def yaw_bearing_of(turbine: TurbineMatrices, *, has_platform_yaw: bool) -> YawBearing:
+    """Return the spring and the damper in the equation of a linearised turbine's nacelle yaw.
+
+    The air resists a yaw of the platform as it does a yaw of the nacelle, so the difference between
+    both is the bearing's. In wind, the damping of the air far exceeds that of the bearing, which
+    therefore counts as zero unless the platform's yaw was linearised too.
+    """
+    both = turbine.with_dofs(("yaw", "nacelle_yaw"))
+    (stiffness,), (damping,) = np.diff(both.stiffness[1]), np.diff(both.damping[1])
+    is_known = has_platform_yaw or not turbine.wind_speed
+    return YawBearing(stiffness=float(stiffness), damping=max(float(damping), 0.0) * is_known)

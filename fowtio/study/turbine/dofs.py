@@ -1,0 +1,65 @@
+"""The degrees of freedom of a study that does not list them all."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from fowtio.analysis.model import ALL_DOFS, Model
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.formats.deck.deck import Deck
+from fowtio.study.study_file import Study
+from fowtio.study.turbine.lin_files import LinFiles
+from fowtio.study.turbine.structure import KnownTurbine
+from model.conventions import PLATFORM_DOFS
+from model.turbine.linearisation.turbine import fixed_frame, mechanical_dofs
+from model.turbine.structure.kinematics import ROTOR_DOFS
+from model.turbine.structure.tower import TOWER_MODES
+
+
+def study_dofs(
+    model: Model,
+    study: Study,
+    deck: Deck | None,
+    known: KnownTurbine,
+    files: Sequence[LinFiles],
+    by_blades: bool,
+) -> tuple[str, ...]:
+    """Return the degrees of freedom of platform and turbine.
+
+    The blade model has every mode that ElastoDyn's file or a linearisation has. Matrices have the
+    modes that all linearisations have, or beside a deck the tower modes of that deck. `model` has
+    the study's DOFs, or else the platform motions and tower modes of ElastoDyn's file.
+    """
+    has_matrices = study.turbine is not None or (bool(files) and not by_blades)
+    is_open = study.dofs is None or (study.dofs == ALL_DOFS and deck and not has_matrices)
+    if not is_open or (deck and has_matrices):
+        return model.dofs
+
+    of_files = [set(_fixed_frame_dofs(row, model.rotor.blades)) for row in files]
+    elastodyn = known.elastodyn
+    if files and not by_blades:
+        modes = set.intersection(*of_files)
+    else:
+        assert elastodyn is not None
+        rotor_dofs = () if has_matrices else elastodyn.rotor_dofs
+        # A deck says which modes are meant, whatever was linearised.
+        modes = set().union(elastodyn.dofs, rotor_dofs, *([] if deck else of_files))
+
+    # The parked turbine comes from the structure, unless that is only an equivalent one.
+    possible = ROTOR_DOFS if model.equivalent_structure else model.structure.rotor_dofs
+    motions = deck.elastodyn.dofs if deck else model.dofs
+    return (
+        *(dof for dof in PLATFORM_DOFS if dof in motions),
+        *(dof for dof in (*TOWER_MODES, *possible) if dof in modes),
+    )
+
+
+def has_modes(point: TurbinePoint, model: Model) -> bool:
+    """Return whether a linearised turbine has all modes of tower and rotor that a model has."""
+    modes = set(model.dofs) & {*TOWER_MODES, *ROTOR_DOFS}
+    return modes <= set(point.matrices.dofs)
+
+
+def _fixed_frame_dofs(files: LinFiles, blades: int) -> tuple[str, ...]:
+    """Return the linearised degrees of freedom, with multi-blade coordinates for the blades."""
+    return mechanical_dofs(fixed_frame(files.records, blades))[0]
