@@ -19,7 +19,12 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.openfast.linearisation import read_linearisation, state_dof
+from fowtio.formats.openfast.linearisation import (
+    MATRIX_ROW,
+    read_linearisation,
+    refuse_surplus_row,
+    state_dof,
+)
 from fowtio.formats.text import is_number, number, numbers, read_lines
 from model.turbine.linearisation.state_space import Linearisation
 
@@ -40,7 +45,8 @@ _LISTS = {
 }
 _INITIAL_CONDITIONS = "linearized about initial conditions"  # CalcStdy is False
 _AZIMUTH = re.compile(r"Azimuth\s*=\s*([-+.\dEe]+).*AzimB1Up\s*=\s*([-+.\dEe]+)", re.IGNORECASE)
-_ITEM = re.compile(r"^(?:Row/column|Column|Row)\s+(\d+)\s*=\s*(.*)$")
+_ITEM = re.compile(r"^\s*(?:Row/column|Column|Row)\s+(\d+)\s*=\s*(.*)$")
+_RATES = re.compile(r"\s*Row/column\s+\d+ to")  # ends the states of a first-order model
 _VALUE = re.compile(r"\s([-+]?\d\.\d+E[-+]\d+)\s+op$")
 
 
@@ -145,6 +151,10 @@ def _names(path: Path, lines: list[str], key: str, count: int) -> _Signals:
             name = description.split(" : ")[0].split(" :See")[0]
             operating_point = np.nan
         signals.append((" ".join(name.split()), operating_point))
+    end = first + count
+    if end < len(lines) and _RATES.match(lines[end]):
+        end += 1
+    refuse_surplus_row(path, lines, end, _ITEM.match, f"{count} rows under '{title}'")
     return tuple(signals)
 
 
@@ -218,6 +228,10 @@ def _block(
             )
         for group, v in zip(groups_in_file, values, strict=True):
             group[r] = v  # also fills `groups`, which holds the same arrays
+    if rows:  # a file without outputs has no block for them
+        refuse_surplus_row(
+            path, lines, first + rows, MATRIX_ROW.match, f"{rows} rows in this block"
+        )
     return groups
 
 

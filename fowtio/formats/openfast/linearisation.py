@@ -8,7 +8,7 @@ Source of the format: the files that OpenFAST's glue code writes (FAST_Lin.f90),
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from itertools import compress
 from pathlib import Path
 
@@ -65,6 +65,7 @@ _DOF_NAMES = {
 }
 _OUTPUTS = "Order of outputs:"
 _NOT_FINITE = re.compile(r"[-+]?(nan|inf(inity)?)|\*{3,}", re.IGNORECASE)
+MATRIX_ROW = re.compile(rf"\s*([-+]?\.?\d|({_NOT_FINITE.pattern})(\s|$))", re.IGNORECASE)
 _BLADE_NAMES = {"DOF_BF": "flap", "DOF_BE": "edge"}
 _ROW = re.compile(r"^\s*(\d+)\s+(.*?)\s+([TF])\s+(.*)$")
 _NODE_LOAD = re.compile(r"(?P<body>ED .+) [XYZ] (?P<load>(force|moment), node \d+)")
@@ -219,8 +220,10 @@ def _checked(
                 )
             matrices[name] = np.zeros(shape)
         if name in matrices and matrices[name].shape != shape:
+            sizes = enumerate(map(_SIZE.match, lines), start=1)
             raise FormatError(
                 path,
+                next(line for line, size in sizes if size and size[1] == name),
                 expected=f"matrix {name} of {shape[0]} x {shape[1]}",
                 found=f"{matrices[name].shape}",
             )
@@ -312,6 +315,7 @@ def _signals(
             raise FormatError(
                 path, first_line + k, expected=f"row {k + 1} of {count} under '{title}'", found=line
             )
+    refuse_surplus_row(path, lines, start + 3 + count, _row, f"{count} rows under '{title}'")
     _, points, rotating, names = zip(*parsed_rows, strict=True)
 
     # Where the file has derivative orders, each is still the first word of its name.
@@ -339,6 +343,19 @@ def _signals(
         [flag == "T" for flag in rotating],
         orders,
     )
+
+
+def refuse_surplus_row(
+    path: Path, lines: Sequence[str], end: int, is_row: Callable[[str], object], expected: str
+) -> None:
+    """Raise FormatError if the next text from the line index `end` on is a row of the table above.
+
+    `expected` gives the stated number of rows, and the name of the table or matrix.
+    """
+    index = next((k for k in range(end, len(lines)) if lines[k].strip()), None)
+    if index is not None and is_row(lines[index]):
+        hint = "This or an earlier row is surplus; restore the file, or repeat the linearisation"
+        raise FormatError(path, index + 1, f"only {expected}", lines[index], hint)
 
 
 def _row(line: str) -> Sequence[str] | None:
@@ -404,6 +421,7 @@ def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:
             raise FormatError(path, i, expected=f"matrix {name} once", found=lines[i - 1])
         matrices[name] = _matrix(path, lines[i : i + rows], i + 1, (rows, columns), name)
         i += rows
+        refuse_surplus_row(path, lines, i, MATRIX_ROW.match, f"{rows} rows in matrix {name}")
     return matrices
 
 

@@ -1,5 +1,8 @@
 """FAST v7 linearisation files of both orders, written here in their layout from known matrices."""
 
+import re
+from itertools import pairwise
+
 import numpy as np
 import pytest
 
@@ -72,3 +75,17 @@ def test_what_does_not_fit_is_refused(tmp_path, old, new):
     assert old in SAMPLE, old
     with pytest.raises(FormatError):
         read(tmp_path, SAMPLE.replace(old, new, 1))
+
+
+@pytest.mark.parametrize("order", [1, 2])
+@pytest.mark.parametrize("outputs", [0, 2])
+def test_the_last_row_of_no_list_or_block_may_be_repeated(tmp_path, order, outputs):
+    models = [model(2, 1, outputs) for _ in range(AZIMUTHS)]
+    lines = text(order, 2, 1, outputs, models).splitlines()
+    is_row = [bool(re.match(r"\s*(-?\d|(Row|Row/column|Column) +\d+ =)", line)) for line in lines]
+    last_rows = [k for k, pair in enumerate(pairwise([*is_row, False])) if pair == (True, False)]
+    assert len(last_rows) == 3 + AZIMUTHS + bool(outputs) * (1 + AZIMUTHS)
+    for k in last_rows:
+        with pytest.raises(FormatError, match=r"only \d+ rows") as error:
+            read(tmp_path, "\n".join([*lines[: k + 1], *lines[k:]]))
+        assert error.value.line == k + 2

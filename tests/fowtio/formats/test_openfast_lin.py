@@ -117,10 +117,10 @@ def test_every_line_cut_off_is_noticed(tmp_path):
     ("old", "new", "words"),
     [
         ("Linearized model", "Some model", "Linearized model"),
-        ("continuous states:   5", "continuous states:   4", "matrix A"),
+        ("continuous states:   5", "continuous states:   4", "only 4 rows"),
         ("continuous states:   5", "continuous states:   *****", "a number"),
         ("continuous states:   5", "continuous states:   5.5", "whole number"),
-        ("inputs:   3", "inputs:   2", "matrix B"),
+        ("inputs:   3", "inputs:   2", "only 2 rows"),
         ("outputs:   2", "outputs:   3", "row 3 of 3"),
         ("A: 5 x 5", "A: 5 x 4", "a row of A"),
         ("A: 5 x 5", "A: 4 x 5", "matrix A"),
@@ -205,3 +205,43 @@ def test_a_load_on_the_wrong_blade_names_its_line(oc4_folder, tmp_path):
     with pytest.raises(FormatError) as raised:
         read_linearisation(path)
     assert raised.value.line == before.count("\n") + 1
+
+
+def with_surplus(lines, index, row):
+    return "\n".join([*lines[:index], row, *lines[index:], ""])
+
+
+@pytest.mark.parametrize("name", ["A", "B", "C", "D", "dUdu", "dUdy"])
+def test_a_surplus_row_or_column_of_a_matrix_is_refused_with_its_line(tmp_path, name):
+    given = matrices("dUdu", "dUdy")
+    lines = lin_text(given, STATES, INPUTS, OUTPUTS).splitlines()
+    first = 1 + next(k for k, line in enumerate(lines) if line.startswith(f"{name}:"))
+    end = first + len(given[name])
+    with pytest.raises(FormatError, match=f"rows in matrix {name}") as error:
+        read(tmp_path, with_surplus(lines, first, lines[first]))
+    assert error.value.line == end + 1
+
+    lines[first:end] = [f"{line} {line.split()[-1]}" for line in lines[first:end]]
+    with pytest.raises(FormatError, match=f"a row of {name}") as error:
+        read(tmp_path, "\n".join(lines))
+    assert error.value.line == first + 1
+
+
+@pytest.mark.parametrize(
+    ("title", "signals"), [("continuous states", STATES), ("inputs", INPUTS), ("outputs", OUTPUTS)]
+)
+def test_a_surplus_row_of_a_list_is_refused_with_its_line(tmp_path, title, signals):
+    lines = lin_text(matrices(), STATES, INPUTS, OUTPUTS).splitlines()
+    end = lines.index(f"Order of {title}:") + 3 + len(signals)
+    with pytest.raises(FormatError, match=f"only {len(signals)} rows") as error:
+        read(tmp_path, with_surplus(lines, end, lines[end - 1]))
+    assert error.value.line == end + 1
+
+
+def test_a_matrix_of_another_size_than_the_lists_is_refused_at_its_heading(tmp_path):
+    given = matrices()
+    given["A"] = given["A"][:-1]
+    lines = lin_text(given, STATES, INPUTS, OUTPUTS).splitlines()
+    with pytest.raises(FormatError, match="matrix A of 5 x 5") as error:
+        read(tmp_path, "\n".join(lines))
+    assert lines[error.value.line - 1].startswith("A: 4 x 5")
