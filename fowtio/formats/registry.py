@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import FormatError
+from fowtio.formats.by_products import refuse_summary
 from fowtio.formats.deck.coverage.entries import file_coverage, omissions
 from fowtio.formats.deck.deck import OPENFAST_DECK
 from fowtio.formats.deck.hydrodyn import HYDRODYN
@@ -109,7 +110,6 @@ suffixes for which a format is assumed when the content is of no known one.
 """
 
 _UNREAD = {
-    ".sum": "Summary files are not read; give the file that the summary describes",
     ".gdf": "Panel meshes are not read; give the results of the run",
     ".sim": "OrcaFlex's binary files are not read; export the vessel type as text (.yml)",
     ".owr": "OrcaWave's binary results are not read; export them as text (.yml)",
@@ -146,6 +146,7 @@ def recognise(path: str | Path) -> Format:
     path = Path(path)
     head = read_head(path)
     refuse_foreign_hdf5(path, head)
+    refuse_summary(path)
     for candidate in FORMATS:
         if candidate.recognises(path, head):
             return candidate

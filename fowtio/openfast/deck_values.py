@@ -7,9 +7,11 @@ import os
 import re
 from pathlib import Path
 
+from fowtio.formats.by_products import is_by_product
+
 _VALUE = re.compile(r"[-+]?[\d.]+([ed][-+]?\d+)?|true|false|default")
 _COMMENT = re.compile(r"\s-\s+[A-Za-z\d]|!|^#|^---|^===")
-_NO_INPUT = (".toml", ".sum", ".ech", ".out")  # such files may share the stem of an input
+_NO_INPUT = (".toml", ".out")  # these and the by-products of a run may share the stem of an input
 
 
 def deck_values(main: Path) -> list[str]:
@@ -43,4 +45,5 @@ def _without_comments(content: str) -> list[str]:
 def _named(folder: Path, name: str) -> list[Path]:
     path = os.path.realpath(folder / name.replace("\\", "/"))
     candidates = [path, *sorted(glob.glob(f"{glob.escape(path)}.*"))]
-    return [Path(f) for f in candidates if os.path.isfile(f) and not f.endswith(_NO_INPUT)]
+    files = [Path(f) for f in candidates if os.path.isfile(f) and not f.endswith(_NO_INPUT)]
+    return [file for file in files if not is_by_product(file)]

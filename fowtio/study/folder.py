@@ -16,6 +16,7 @@ from typing import Any
 
 from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.errors import FormatError, FowtioError
+from fowtio.formats.by_products import is_by_product
 from fowtio.formats.deck.deck import OPENFAST_DECK
 from fowtio.formats.deck.fast7_input import is_fast7, read_module
 from fowtio.formats.deck.hydrodyn import HydroDyn
@@ -43,10 +44,6 @@ _IN_PRIMARY = {  # by input of a study: the switch and the file of that module i
     "AeroFile": ("CompAero", "AeroFile"),
     "InflowFile": ("CompInflow", "InflowFile"),
 }
-# Echoes and summaries repeat the inputs of their module, and would be taken for its file.
-_BY_PRODUCT = re.compile(
-    r"\.(ech|echo|sum|fsm|opt|log|chkp|dbg\d?|vt[kp])(\.yaml)?$", re.IGNORECASE
-)
 _OLD_COPY = re.compile(
     r"(?<![a-z])(old|bak|backups?|copy|archived?|obsolete|unused)(?![a-z])|(~|\.orig)$",
     re.IGNORECASE,
@@ -114,7 +111,7 @@ class InputFolder:
         self.formats: dict[Path, Format] = {}
         self._linearisations = paths_below(location, "*.lin")
         for path in paths_below(location, "*"):
-            if path.suffix != ".lin" and not _BY_PRODUCT.search(path.name):
+            if path.suffix != ".lin" and not is_by_product(path):
                 try:
                     self.formats[path] = recognise(path)
                 except FormatError as error:  # most folders have scripts and documents too

@@ -7,6 +7,7 @@ from typing import TypeAlias
 
 import pandas as pd
 
+from fowtio.formats.by_products import refuse_summary
 from fowtio.formats.format import read_head
 from fowtio.formats.hdf5 import refuse_foreign_hdf5
 from fowtio.formats.openfast.output import OPENFAST_OUT, read_output
@@ -63,6 +64,7 @@ def read_timeseries(
             return read_elevation(path)
         head = read_head(path)
         refuse_foreign_hdf5(path, head)
+        refuse_summary(path)
         for known in SERIES_FORMATS:
             if known is not SERIES_CSV and known.recognises(path, head):
                 return known.read(path)

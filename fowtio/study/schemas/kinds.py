@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.formats import text as texts
+from fowtio.formats.by_products import without_summaries
 from fowtio.formats.units import from_si
 
 # Values in other units, such as Hz or years, are kept as they are written.
@@ -152,7 +153,7 @@ def _read_files(written: object, folder: Path) -> tuple[Path, ...]:
         paths = texts.find_paths(folder, pattern)
         if not paths:
             raise ValueError(f"no file matches {pattern.strip()} in {folder}")
-        files += paths
+        files += without_summaries(paths)
     return tuple(files)
 
 

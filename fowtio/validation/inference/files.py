@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from fowtio.errors import FormatError
+from fowtio.formats.by_products import is_by_product, without_summaries
 from fowtio.formats.format import Format, read_head
 from fowtio.formats.openfast.output import OPENFAST_OUT, primary_file
 from fowtio.formats.registry import FORMATS, UNREAD_RECORDS, series_format_of
@@ -19,12 +20,12 @@ from fowtio.formats.text import find_paths
 from fowtio.validation.reference.records import ROTOR, STANDARD_CHANNELS
 
 # A module adds its abbreviation to the name of the run, often with the number of a rotor, blade,
-# line or rod, as in main.SEA.out, main.BD2.out and main.MD.Line1.out. Controllers write .dbg files.
+# line or rod, as in main.SEA.out, main.BD2.out and main.MD.Line1.out.
 _MODULES = (
     "AA|AD|ADsk|BD|ED|ExtInfw|ExtLd|ExtPtfm|FEAM|HD|IceD|IceF|IfW|MAP|MD|Orca|SD|SEA|SeaSt|SED|SlD"
     "|SrvD|UA"
 )
-_OF_MODULE = re.compile(rf"(\.({_MODULES})\d*([._].+)?|^(Line|Rod|Body)\d+)\.out$|\.dbg\d?$")
+_OF_MODULE = re.compile(rf"(\.({_MODULES})\d*([._].+)?|^(Line|Rod|Body)\d+)\.out$")
 
 
 class FoundRecords(NamedTuple):
@@ -60,15 +61,17 @@ def find_records(paths: Sequence[str | Path], channels: Sequence[ChannelName] = 
             records.setdefault(file.resolve(), file)
         passed_over |= {file.resolve(): file for one in found for file in one.passed_over}
     others = [file for key, file in passed_over.items() if key not in records]
-    return FoundRecords(list(records.values()), others)
+    return FoundRecords(without_summaries(list(records.values())), others)
 
 
 def _in_folder(folder: Path, channels: Sequence[ChannelName]) -> FoundRecords:
-    """Return the time series below a folder, without hidden files and outputs of single modules."""
+    """Return the time series below a folder, without hidden files and the by-products of runs."""
     runs: dict[tuple[Format, Path], list[Path]] = {}  # a format may have several files for a run
     passed_over = []
     for file in find_paths(folder, "**/*"):
-        if not file.is_file() or file.name.startswith((".", "~")) or _OF_MODULE.search(file.name):
+        if not file.is_file() or file.name.startswith((".", "~")):
+            continue
+        if _OF_MODULE.search(file.name) or is_by_product(file):
             continue
         known = None if file.suffix == ".fowt" else series_format_of(file)
         if known is None:
