@@ -476,12 +476,27 @@ def dimensional_excitation(
         # The grids differ, so interpolate from the frequencies at which no value is missing.
         is_complete = ~np.isnan(force).any(axis=(0, 2))
         force = _interpolated(path, force_omega[is_complete], force[:, is_complete], omega)
-        has_force = np.isclose(omega[:, None], force_omega[is_complete], rtol=1e-4).any(axis=1)
-        lacking = omega[~has_force]
-        if 0 < len(lacking) < len(omega) / 4:  # otherwise the files are of two runs
-            text = f"at {span(lacking, 'rad/s')}, the excitation is missing and is interpolated"
-            notes.append(Note(text, lacking[0]))
+        lost_by_subject = {
+            "the excitation is missing and is": _lost(force_omega[is_complete], omega),
+            "added mass and damping are missing and are": _lost(omega, force_omega),
+        }
+        for subject, lost in lost_by_subject.items():
+            if len(lost):
+                notes.append(Note(f"at {span(lost, 'rad/s')}, {subject} interpolated", lost[0]))
     return {"heading": np.radians(data.heading), "excitation": force, "notes": notes}
+
+
+def _lost(own: np.ndarray, other: np.ndarray) -> np.ndarray:
+    """Return the frequencies [rad/s] of the `other` file of a set that a file has lost.
+
+    Files of two runs have lost none. They share few frequencies, or one grid is evenly coarser.
+    """
+    is_shared = np.isclose(other[:, None], own, rtol=1e-4).any(axis=1)
+    lacking = other[~is_shared]
+    strides = np.diff(np.flatnonzero(is_shared))
+    is_subset = is_shared.sum() == len(own) > 1
+    has_hole = is_subset and strides.max() > 2 * np.median(strides)
+    return lacking if has_hole or len(lacking) < len(other) / 4 else lacking[:0]
 
 
 def _interpolated(

@@ -98,9 +98,19 @@ def _in_gaps(model: Model, data: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return which frequencies lie between two of the `data` [rad/s] that are too far apart.
 
     The waves that the columns of a hull scatter interfere within half of its frequency scale.
+    A narrower step counts if it stands out from its neighbours, because rows were then lost. A grid
+    that only becomes coarser has no step that stands out in both frequency and period.
     """
-    is_wide = (np.diff(data) > model.hydro.frequency_scale / 2) & (data[1:] > 1.4 * data[:-1])
-    return np.concatenate([[False], is_wide, [False]])[np.searchsorted(data, omega)]
+    ratio = data[1:] / data[:-1]
+    is_wide = (np.diff(data) > model.hydro.frequency_scale / 2) & (ratio > 1.4)
+    is_hole = _stands_out(data, 2.5) & _stands_out(1 / data, 1.1) & (ratio > 1.15)
+    return np.concatenate([[False], is_wide | is_hole, [False]])[np.searchsorted(data, omega)]
+
+
+def _stands_out(grid: np.ndarray, factor: float) -> np.ndarray:
+    """Return which steps of a grid exceed both of their neighbours by a factor."""
+    steps = np.pad(np.abs(np.diff(grid)), 1, constant_values=np.inf)
+    return steps[1:-1] > factor * np.maximum(steps[:-2], steps[2:])
 
 
 def _excitation_error(model: Model, item: LoadCaseResult) -> np.ndarray:
