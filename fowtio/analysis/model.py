@@ -112,6 +112,10 @@ class Provenance(StudyProvenance, Protocol):
     """What the analysis knows of the files of a model. The readers' `Source` has all of it."""
 
     @property
+    def excitation_error(self) -> str:
+        """Which input names the coefficients, for a model without wave excitation."""
+
+    @property
     def original(self) -> Model:
         """The model as it was read."""
 

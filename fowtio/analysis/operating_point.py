@@ -255,7 +255,8 @@ def check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
     seas = [(case, sea) for case in cases for sea in case.seas if sea.kind != "still"]
     needs_excitation = hydro.members is None and EXCITATION_OFF not in hydro.notes
     if seas and needs_excitation and not np.asarray(hydro.excitation).any():
-        text = "the hydrodynamic coefficients hold no excitation (is the .3 file missing?)"
+        cause = model.source.excitation_error if model.source else "is the .3 file missing?"
+        text = f"the hydrodynamic coefficients hold no excitation: {cause}"
         raise CaseError([Problem(text, path)])
 
     low, high = np.degrees(hydro.completed_excitation[0][[0, -1]])

@@ -160,6 +160,15 @@ def find_file_or_beside(folder: Path, name: str) -> Path | None:
     return next(filter(None, (find_file(folder, end) for end in (name, *ends))), None)
 
 
+def missing_file_hint(referrer: Path, name: str) -> str:
+    """Return where a file was sought that the file `referrer` names, and what to do."""
+    if PureWindowsPath(name).root:  # as WEIS and ROSCO's toolbox write them
+        place = f"Looked for {name}; this absolute path may be that of another computer"
+    else:
+        place = f"Looked for {referrer.parent / name}; paths are relative to {referrer.name}"
+    return f"{place}. Correct the name, or add the file"
+
+
 def _numeric_order(path: Path) -> list[tuple[int, str]]:
     """Sort key of a path in which m.10.lin follows m.2.lin."""
     return [

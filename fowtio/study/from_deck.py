@@ -321,7 +321,9 @@ def _rotor_values(deck: Deck) -> tuple[dict[str, Any], list[str]]:
     except FormatError as error:
         return {}, [f"no rotor performance table: {error}"]
     except (KeyError, IndexError, ValueError):
-        return {}, [f"no rotor performance table: {controller} names none that exists"]
+        return {}, [
+            f"no rotor performance table: PerfFileName in {controller} names none that exists"
+        ]
     return rotor, [f"rotor performance table and operation of the turbine from {controller}"]
 
 

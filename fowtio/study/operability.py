@@ -5,7 +5,7 @@ from __future__ import annotations
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.fast7_input import is_fast7
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
-from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.input import InputFile, read_input
 
 _LIBRARY = 5  # PCMode and VSContrl of a Bladed-style library
 _ROTOR_REMEDY = (
@@ -40,7 +40,8 @@ def _controller_obstacle(deck: Deck) -> str:
     if servodyn is None:
         primary = read_input(deck.path)
         if primary.integer("CompServo", 0):
-            return f"ServoFile {primary.text('ServoFile', '')} does not exist."
+            name = primary.text("ServoFile", "")
+            return f"ServoFile {name} does not exist{_at(primary, 'ServoFile')}."
         return f"CompServo is 0 in {deck.path.name}, so there is no controller."
     source = read_input(servodyn.path)
     pitch, torque = source.integer("PCMode", 0), source.integer("VSContrl", 0)
@@ -66,8 +67,15 @@ def _controller_obstacle(deck: Deck) -> str:
 
 def why_not_rosco(servodyn: ServoDyn) -> str:
     """Return a clause on the input file of a library that was not recognised as ROSCO."""
-    name = read_input(servodyn.path).text("DLL_InFile", "")
+    source = read_input(servodyn.path)
+    name = source.text("DLL_InFile", "")
     if not name:
         return f"{servodyn.path.name} names no input file (DLL_InFile)"
     state = "is not ROSCO's" if servodyn.controller_input else "does not exist"
-    return f"its input file {name} (DLL_InFile) {state}"
+    return f"its input file {name} (DLL_InFile) {state}{_at(source, 'DLL_InFile')}"
+
+
+def _at(source: InputFile, name: str) -> str:
+    """Return the file and the line of an input, as the end of a sentence."""
+    line = f", line {source.line(name)}" if source.has(name) else ""
+    return f" ({source.path}{line})"

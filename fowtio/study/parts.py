@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.hydro.wamit import SUFFIXES, companion_file
 from fowtio.formats.text import find_paths
 from fowtio.study.rating import deck_rating
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
@@ -56,10 +57,18 @@ def _read_stem(written: str, folder: Path) -> Path:
     """File, folder or common stem of a set of files."""
     name = written.replace("\\", "/")
     if paths := find_paths(folder, name):
-        return paths[0]
-    if files := find_paths(folder, f"{name}.*"):
-        return files[0].with_name(files[0].name[: len(Path(name).name)])
-    raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
+        path = paths[0]
+    elif files := find_paths(folder, f"{name}.*"):
+        path = files[0].with_name(files[0].name[: len(Path(name).name)])
+    else:
+        raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
+
+    is_wamit = not path.exists() or (path.is_file() and path.suffix.lower() in SUFFIXES)
+    member = path if path.exists() else f"{path}.1"  # a stem may itself end like a suffix
+    for suffix in (".1", ".hst") if is_wamit else ():
+        if not (file := companion_file(member, suffix)).is_file():
+            raise ValueError(f"{file} does not exist; a WAMIT set needs its {suffix}")
+    return path
 
 
 STEM = Kind(

@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.formats.deck.inflowwind import InflowWind, read_inflowwind
 from fowtio.formats.openfast.input import InputFile, read_input
-from fowtio.formats.text import find_file
+from fowtio.formats.text import find_file, missing_file_hint
 
 FARM_SUFFIX = ".fstf"
 _INFLOWWIND = (2, 3)  # Mod_AmbWind
@@ -74,6 +74,7 @@ def _turbines(source: InputFile) -> tuple[np.ndarray, tuple[Path, ...]]:
         if height:
             raise table.error(k, "WT_Z of 0 for a floating turbine", f"{height:g}")
         if (deck := find_file(source.path.parent, name)) is None:
-            raise table.error(k, "an existing file as WT_FASTInFile", name)
+            hint = missing_file_hint(source.path, name)
+            raise table.error(k, "an existing file as WT_FASTInFile", name, hint)
         decks.append(deck)
     return np.column_stack([table.numbers("WT_X"), table.numbers("WT_Y")]), tuple(decks)

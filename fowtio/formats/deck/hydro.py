@@ -62,6 +62,8 @@ def deck_hydro(modules: Modules, path: Path | None = None, **options: Any) -> Hy
     if path is None and not modules.hydrodyn.potential_flow:
         assert members is not None  # a hull without wet members was rejected above
         return of_members(members, **water)
+    if path is None:
+        _require_files(modules.hydrodyn, has_members=members is not None)
     potential = _potential_hydro(modules, path, water, options)
     if members is None:
         return potential
@@ -79,6 +81,18 @@ def deck_hydro(modules: Modules, path: Path | None = None, **options: Any) -> Hy
             found="not both",
         )
     return with_members(potential, members)
+
+
+def _require_files(hydrodyn: HydroDyn, *, has_members: bool) -> None:
+    """Raise FormatError at PotFile if one of its WAMIT files is missing.
+
+    A single body needs no excitation in still water, but it cannot be added to other parts then.
+    """
+    error = hydrodyn.missing_file(".1") or hydrodyn.missing_file(".hst")
+    if has_members or len(hydrodyn.files) > 1:
+        error = error or hydrodyn.missing_file(".3", ".2")
+    if error:
+        raise error
 
 
 def _water(modules: Modules) -> dict[str, float]:

@@ -10,9 +10,11 @@ from typing import Any
 import numpy as np
 from scipy.linalg import block_diag
 
+from fowtio.errors import FormatError
 from fowtio.formats.deck.layouts import HYDRODYN_FILE
 from fowtio.formats.deck.morison import read_members
 from fowtio.formats.format import Format
+from fowtio.formats.hydro.wamit import companion_file
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file
 from model.conventions import skew
@@ -22,6 +24,7 @@ from model.hydro.strip.members import Filling, Members
 
 _REFERENCE_POINT = ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt")
 _COUPLED, _AT_ORIGIN = 1, 2  # NBodyMod: one run of all bodies; one run of each at the origin
+_IN_A_STUDY = "A study can name other files: HydroFile beside a Deck, PotFile beside a HydroDynFile"
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -121,8 +124,17 @@ class HydroDyn:
     @property
     def lacks_coefficients(self) -> bool:
         """Whether some of the WAMIT files that PotFile names do not exist."""
-        stems = (file.coefficients for file in self.files)
-        return not all(find_file(stem.parent, f"{stem.name}.1") for stem in stems)
+        return self.missing_file(".1") is not None
+
+    def missing_file(self, *suffixes: str) -> FormatError | None:
+        """Return the error for the first body that has a WAMIT file with none of these suffixes."""
+        for stem in (file.coefficients for file in self.files):
+            if not any(companion_file(f"{stem}.1", suffix).is_file() for suffix in suffixes):
+                folder = self.path.parent
+                is_relative = stem.is_relative_to(folder)
+                name = stem.relative_to(folder) if is_relative else stem.absolute()
+                return self.input.missing("PotFile", name.as_posix() + suffixes[0], _IN_A_STUDY)
+        return None
 
     def with_coefficients_at(self, stem: Path) -> HydroDyn:
         """Return the module with its first WAMIT files at `stem`, and all others beside them."""

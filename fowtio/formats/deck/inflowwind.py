@@ -100,12 +100,16 @@ def inflow_of(source: InputFile) -> InflowWind:
     return InflowWind(path=source.path, kind=_KINDS[kind][0], field=field, input=source)
 
 
+def _field_files(source: InputFile) -> tuple[str, list[str]]:
+    """Return the input that names the wind field, and the field's files, the velocities first."""
+    if source.integer("WindType") == _TURBSIM:
+        return "FileName_BTS", [source.text("FileName_BTS")]
+    return "FileNameRoot", [source.text("FileNameRoot") + suffix for suffix in (".wnd", ".sum")]
+
+
 def _field_path(source: InputFile) -> Path:
     """Return the wind field of a file that names one; it need not exist."""
-    if source.integer("WindType") == _TURBSIM:
-        name = source.text("FileName_BTS")
-    else:
-        name = source.text("FileNameRoot") + ".wnd"
+    _, (name, *_) = _field_files(source)
     return find_file(source.path.parent, name) or source.path.parent / name.replace("\\", "/")
 
 
@@ -163,6 +167,10 @@ def _of_field(source: InputFile, height: float, duration: float) -> HubWind:
 
     `duration` is not used; the readers of all wind types have the same parameters.
     """
+    name, files = _field_files(source)
+    for file in files:
+        if find_file(source.path.parent, file) is None:
+            raise source.missing(name, file)
     field = wind_files.read_wind_field(_field_path(source), height)
     u, v, w = hub_wind(field).T.astype(float)
     # The direction of the mean wind is rounded to 0.1 degrees.

@@ -196,7 +196,7 @@ def _file_beside(module: HydroDyn, stem: Path, suffix: str, name: str) -> Path:
             f"{name} {hydrodyn.text(name)} needs it; WaveDrift none in a study file leaves it out"
         )
         line = hydrodyn.line(name)
-        expected = f"a file {stem.name}{suffix}"
+        expected = f"a file {stem.name}{suffix} for PotFile and {name}"
         raise NoSecondOrderFile(module.path, line, expected, "none", hint)
     return path
 

@@ -36,7 +36,14 @@ from fowtio.formats.mooring.common import (
 from fowtio.formats.mooring.moordyn_points import Points, read_points
 from fowtio.formats.openfast.input import tokens
 from fowtio.formats.openfast.syntax import usual_form
-from fowtio.formats.text import find_file, is_number, number, number_at, read_lines
+from fowtio.formats.text import (
+    find_file,
+    is_number,
+    missing_file_hint,
+    number,
+    number_at,
+    read_lines,
+)
 from model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
 from model.mooring.rope import StrainCurve
 from model.mooring.seabed import Bathymetry
@@ -423,7 +430,8 @@ def _seabed(file: MooringFile, deck_depth: float | None) -> tuple[float, Bathyme
         elif path := find_file(file.path.parent, text):
             bathymetry = _bathymetry(path)
         else:
-            raise FormatError(file.path, i, "a water depth, or the file of a bathymetry", text)
+            expected = "a water depth, or the file of a bathymetry (WtrDpth, SeafloorFile)"
+            raise FormatError(file.path, i, expected, text, missing_file_hint(file.path, text))
     if depth is None and bathymetry is not None:
         depth_at_origin, *_ = bathymetry.at(np.zeros(2))
         depth = float(depth_at_origin)
@@ -489,7 +497,8 @@ def _curve(file: MooringFile, i: int, name: str) -> StrainCurve:
     """
     path = find_file(file.path.parent, name.strip("\"'"))
     if path is None:
-        raise FormatError(file.path, i, "a number for EA, or a file of strain and tension", name)
+        expected = "a number for EA, or a file of strain and tension"
+        raise FormatError(file.path, i, expected, name, missing_file_hint(file.path, name))
     rows = [tokens(line) for line in read_lines(path)]
     pairs = [[number(t) for t in row] for row in rows if len(row) == 2 and all(map(is_number, row))]
     try:
@@ -548,7 +557,12 @@ def _axial_dynamics(
     dynamic_terms = [number_at(file.path, i, text) for text in row[3].split("|")[1:]]
     static_ba, *dynamic_ba = row[4].split("|") if len(row) > 4 else ["0"]
     # BA may name the file of a damping curve, for which no damping is taken.
-    is_curve = not is_number(static_ba) and find_file(file.path.parent, static_ba)
+    is_curve = not is_number(static_ba)
+    if is_curve and find_file(file.path.parent, static_ba) is None:
+        expected = "a number for BA, or the file of a damping curve"
+        raise FormatError(
+            file.path, i, expected, static_ba, missing_file_hint(file.path, static_ba)
+        )
     damping = 0.0 if is_curve else number_at(file.path, i, static_ba)
     _, mass, static, curve = _line_type(file, i, row)
     if damping < 0:  # a negative BA is minus a damping ratio ζ: BA = ζ × segment length × √(m EA)

@@ -27,7 +27,14 @@ from fowtio.formats.openfast.syntax import (
     without_epilogue,
 )
 from fowtio.formats.recording import Cells, name_values, take
-from fowtio.formats.text import find_file, find_file_or_beside, find_paths, number, numbers
+from fowtio.formats.text import (
+    find_file,
+    find_file_or_beside,
+    find_paths,
+    missing_file_hint,
+    number,
+    numbers,
+)
 from model.reuse import shared_results
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
@@ -166,13 +173,16 @@ class InputFile:
         text = self.text(name)
         path = find_file(self.path.parent, text)
         if path is None:
-            raise self.error(
-                name,
-                f"an existing file for {name}",
-                text,
-                f"Looked for {self.path.parent / text}; paths are relative to {self.path.name}",
-            )
+            raise self.missing(name, text)
         return path
+
+    def missing(self, name: str, file: str, alternative: str = "") -> FormatError:
+        """Return the error that a `file`, which the input `name` stands for, does not exist.
+
+        `alternative` is a further remedy, as a sentence.
+        """
+        hint = ". ".join(filter(None, (missing_file_hint(self.path, file), alternative)))
+        return self.error(name, f"an existing file for {name}", file, hint)
 
     def moved_file(self, name: str) -> Path:
         """As `file`, but accept the file of that name beside this one, or in one subfolder."""
@@ -194,7 +204,8 @@ class InputFile:
             text = unquote(cells[0]) if cells else ""
             path = find_file_or_beside(self.path.parent, text)
             if path is None:
-                raise FormatError(self.path, line, f"an existing file for {name}", text)
+                hint = missing_file_hint(self.path, text)
+                raise FormatError(self.path, line, f"an existing file for {name}", text, hint)
             paths.append(path)
         return paths
 

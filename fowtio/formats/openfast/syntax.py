@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from fowtio.errors import FormatError
-from fowtio.formats.text import find_file, is_number, read_lines
+from fowtio.formats.text import find_file, is_number, missing_file_hint, read_lines
 from model.reuse import shared_results
 
 CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
@@ -45,8 +45,12 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
             lines.append(line)
             continue
         name, first_text, last_text = match.groups()
-        other = find_file(path.parent, name.strip("\"'"))
-        if other is None or any(other.samefile(parent) for parent in parents):
+        name = name.strip("\"'")
+        other = find_file(path.parent, name)
+        if other is None:
+            hint = missing_file_hint(path, name)
+            raise FormatError(path, i, "an existing file to include", line, hint)
+        if any(other.samefile(parent) for parent in parents):
             raise FormatError(path, i, "an existing file that does not include itself", line)
         first = int(first_text or 1)
         last = int(last_text) if last_text else None

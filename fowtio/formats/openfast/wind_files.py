@@ -129,7 +129,10 @@ def _read_bladed_field(path: Path) -> WindField:
         raise FormatError(path, None, "a complete field in TurbSim's .wnd layout", "other data")
 
     # The summary gives the hub height, the turbulence intensities and the directions of the axes.
-    summary = find_file(path.parent, f"{path.stem}.sum") or path.with_suffix(".sum")
+    summary = find_file(path.parent, f"{path.stem}.sum")
+    if summary is None:
+        expected = f"TurbSim's summary {path.stem}.sum beside it"
+        raise FormatError(path, None, expected, "none", "Add that file, which scales the field")
     text = "\n".join(read_lines(summary)).lower()
     hub = _find(summary, text, "{} +hub height")
     intensity = np.array([_find(summary, text, rf"ti\({c}\) *= *{{}}") for c in "uvw"]) / 100

@@ -76,8 +76,12 @@ def _read_group(path: Path) -> TimeSeries | None:
         header.setdefault(key, []).append(values)
     if "DIMENS" in header and header.get("AXISLAB", [[]])[-1] != ["Time"]:
         return None
+    data_file = path.with_suffix(path.suffix.replace("%", "$"))
+    if not data_file.is_file():
+        hint = "Add that file, which holds the values"
+        raise FormatError(path, None, f"{data_file.name} beside it", "none", hint)
     try:
-        return _group(path.with_suffix(path.suffix.replace("%", "$")), header)
+        return _group(data_file, header)
     except (KeyError, IndexError, ValueError) as error:
         raise FormatError(path, None, "a complete Bladed header", f"a fault at {error}") from None
 

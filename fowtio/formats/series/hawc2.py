@@ -41,6 +41,9 @@ def read_hawc2(path: str | Path) -> TimeSeries:
             header, counts_line + 1, f"a list of {count} channels", str(len(channels))
         )
 
+    if not results.is_file():
+        hint = "Add that file, which holds the values"
+        raise FormatError(header, None, f"{results.name} beside it", "none", hint)
     binary = counts[4].upper() == "BINARY"
     if binary:
         data = _unpacked(results, scans, count) * _scale_factors(header, lines, count)

@@ -78,7 +78,10 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
     for name in (name for name, value in needed.items() if value is None):
         value = STUDY_FILE.items()[name.lower()]
         assert isinstance(value, Value)
-        yield Problem(f"{name} is missing: {value.description}", study.path)
+        text = f"{name} is missing: {value.description}"
+        if name == "HydroFile" and hydrodyn and (error := hydrodyn.missing_file(".1")):
+            text += f". It is needed because of {error}"
+        yield Problem(text, study.path)
 
     has_structure = parts.elastodyn or any(entry.deck for entry in study.linearisations)
     if parts.aerodyn and not has_structure:

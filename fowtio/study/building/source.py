@@ -65,6 +65,11 @@ class Source:
         return "" if operates or self.deck is None else why_no_operation(self.deck)
 
     @property
+    def excitation_error(self) -> str:
+        """Which input names the coefficients, for a model without wave excitation."""
+        return why_no_excitation(self.study, self.hydrodyn)
+
+    @property
     def mooring_path(self) -> Path | None:
         """The mooring file of the study, or else that of the deck."""
         return self.study.parts.mooring or (self.deck.mooring_path if self.deck else None)
@@ -112,6 +117,14 @@ class FarmSource:
     inputs: tuple[Entry, ...] = ()
 
     __repr__ = brief_repr
+
+
+def why_no_excitation(study: Study, hydrodyn: HydroDyn | None) -> str:
+    """Return the input and the file that lack the wave excitation, with a remedy."""
+    if study.hydro is not None:
+        return f"HydroFile {study.hydro} in {study.path} has none; is its .3 file missing?"
+    error = hydrodyn.missing_file(".3", ".2") if hydrodyn else None
+    return str(error or "is the .3 file missing?")
 
 
 def source_of(model: Model) -> Source | None:

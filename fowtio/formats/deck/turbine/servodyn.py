@@ -209,7 +209,7 @@ def control_files(deck: InputFile) -> list[tuple[Path, str]]:
 def _existing(deck: InputFile, name: str, text: str) -> Path:
     path = find_file(deck.path.parent, unquote(text))
     if path is None:
-        raise deck.error(name, f"an existing file for {name}", unquote(text))
+        raise deck.missing(name, unquote(text))
     return path
 
 
