@@ -27,6 +27,7 @@ _INSTABILITIES = ("unstable", "damping", "edgewise", "unstable_mode", "state_spa
 _GENERIC = ("open_loop", "no_blade_data", "generic_controller", "light_damping", "sampling_error")
 # The codes of the alerts that a cause can bring about; there must be no cycle.
 _CONSEQUENCES = {
+    "incomplete_study": "no_load_cases",
     "no_aerodynamics": "no_controller deck_condition",
     "deck_condition": "undamped light_damping large_motion",  # without aerodynamic damping
     "no_controller": "deck_condition",

@@ -10,6 +10,7 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import Alert
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.model import ALL_DOFS, WIND_SPECTRA
 from fowtio.errors import FormatError, ModelError
@@ -20,6 +21,7 @@ from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.turbine_table import read_turbine_table
+from fowtio.study.completeness import loss_alerts
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
 from fowtio.study.line_strength import LINE_STRENGTH, LineSpecification, line_specification
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
@@ -443,6 +445,7 @@ class Study:
     design_basis: Mapping[str, Any] = field(default_factory=dict)
     commission: Commission = field(default_factory=Commission)
     farm: FarmLayout | None = None
+    alerts: tuple[Alert, ...] = ()  # on parts that the file seems to have lost
 
     __repr__ = brief_repr
 
@@ -708,6 +711,7 @@ def load(path: str | Path) -> Study:
         design_basis={v.key: contents[v.key] for v in DESIGN_BASIS if contents[v.key] is not None},
         commission=contents.make(Commission),
         farm=farm,
+        alerts=tuple(loss_alerts(STUDY_FILE, contents)),
     )
 
 

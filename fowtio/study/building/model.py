@@ -48,7 +48,8 @@ from fowtio.study.building.parts import (
     study_turbine,
     study_water,
 )
-from fowtio.study.building.source import Source, source_of
+from fowtio.study.building.source import Source, source_of, why_no_excitation
+from fowtio.study.completeness import still_water_alerts
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
@@ -241,6 +242,9 @@ def _read(study: Study) -> Model:
     model, qtf_notes = _with_second_order(model, study, modules)
     model, tower_notes = with_study_tower(model, study)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
+    if hydro.excitation is None:
+        cause = why_no_excitation(study, modules.hydrodyn)
+        case_notes.append(f"no exciting forces, so the water is still: {cause}")
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
     notes = (*ballast_notes, *hydro_notes, *notes, *tower_notes)
     source = Source(
@@ -262,7 +266,7 @@ def _load_cases(
 
     `waves` says whether the model has wave excitation.
     """
-    notes: list[str | Alert] = []
+    notes: list[str | Alert] = [*study.alerts]
     if study.cases:
         cases = study.cases
     elif deck is not None:
@@ -272,9 +276,7 @@ def _load_cases(
     else:
         still = SeaState(kind="still")
         cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
-        notes.append("the study has no load cases: the water is still")
-    if not waves:
-        notes.append("no exciting forces (is the .3 file missing?): the water is still")
+        notes += still_water_alerts(study.path, study.alerts)
     return cases, notes
 
 
@@ -531,4 +533,4 @@ def _from_file(
     try:
         return read(modules, use), ""
     except NoSecondOrderFile as error:
-        return None, error.expected.removeprefix("a ")
+        return None, f"{error.expected.removeprefix('a ')} ({error.path}, line {error.line})"

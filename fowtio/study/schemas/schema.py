@@ -428,6 +428,11 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
     return given
 
 
+def has_end(lines: Sequence[str]) -> bool:
+    """Return whether a file has an END line below its title."""
+    return any(_END.match(line) or line.split()[:1] == ["END"] for line in lines[2:])
+
+
 def _headed_table(schema: Schema, cells: Sequence[str]) -> TableSchema | None:
     """Return the table whose column headings the `cells` of a line are, or None.
 

@@ -180,7 +180,10 @@ def infer_study(
     cases, not_compared = _inferred_cases(original, files, discard)
     text = _study_text(original, _study_values(cases, folder, tolerance), folder)
     path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
-    return InferredStudy(load(path), tuple(cases), tuple(not_compared), tuple(passed_over))
+    # The records replace the load cases, but not the options that the original may have lost.
+    cut_short = tuple(alert for alert in original.alerts if alert.code == "incomplete_study")
+    study = replace(load(path), alerts=cut_short)
+    return InferredStudy(study, tuple(cases), tuple(not_compared), tuple(passed_over))
 
 
 def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[str]]:
