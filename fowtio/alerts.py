@@ -24,7 +24,10 @@ WARNING_EFFECT = 0.1  # relative error of a result above which an alert is a war
 _UNKNOWN_EFFECT = 0.5  # for the order only; most alerts without an estimate concern a wrong input
 _INSTABILITIES = ("unstable", "damping", "edgewise", "unstable_mode", "state_space_unstable")
 # These state a limit of the chosen model, which holds whatever the user's files contain.
-_GENERIC = ("open_loop", "no_blade_data", "generic_controller", "light_damping", "sampling_error")
+_GENERIC = (
+    *("open_loop", "no_blade_data", "generic_rotor", "generic_controller"),
+    *("light_damping", "sampling_error"),
+)
 # The codes of the alerts that a cause can bring about; there must be no cycle.
 _CONSEQUENCES = {
     "incomplete_study": "no_load_cases",

@@ -86,3 +86,9 @@ def _coefficients(hydrodyn: HydroDyn | None, stem: Path | None = None) -> list[P
     if stem is None:
         return []
     return [stem] if stem.is_file() else sorted(stem.parent.glob(stem.name + ".*"))
+
+
+def turbine_statement(model: Model) -> str:
+    """Return sentences on the model of the turbine and on the use of the .lin files, if known."""
+    source = source_of(model)
+    return str(source.turbine_origin) if source and source.turbine_origin else ""

@@ -520,7 +520,7 @@ def statistics_table(item: LoadCaseResult) -> Table:
         fatigue = float(statistics.exponent[k]), float(statistics.equivalent_range[k]) * factor
         label = channel_label(name)
         if name in too_low:
-            label += " (too low without blade data)"
+            label += " (too low without the blade model)"
         rows.append((name, label, unit, *row, *(fatigue if is_load else [None] * 2)))
 
     headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]

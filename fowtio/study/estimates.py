@@ -14,13 +14,16 @@ from fowtio.errors import FormatError
 from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.building.parts import MOORINGS, mooring_format
 from fowtio.study.turbine.lin_files import LinFiles
+from fowtio.study.turbine.structure import ROUNDING
 from model.conventions import PLATFORM_DOFS, skew
 from model.dynamics.dofs import platform_rotation
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.evidence import buoyancy_force
 from model.mooring.system import mooring_state
+from model.turbine.linearisation.turbine import mechanical_dofs
 
+OF_MASS_MATRIX = "the mass matrix"
 _SAME_DEPTH = 0.1  # relative; panels change the wavenumber by 2 %, and so the depth by 4 %
 
 
@@ -59,11 +62,29 @@ def platform_of_linearisations(
         if mass > turbine[0, 0] and np.ptp(np.diag(matrix)[:3]) < 0.005 * mass:
             centre = matrix[[1, 2, 0], [5, 3, 4]] / mass
             inertia = matrix[3:, 3:] + mass * skew(centre) @ skew(centre)
+            # The last digit of the mass matrix can lift a spar by a decimetre, and that of the
+            # buoyancy mostly by less.
+            carried = _carried_mass(files, added, hydro.gravity) - turbine[0, 0]
+            mass = carried if abs(carried - mass) < ROUNDING * files.mass[0, 0] else mass
             body = RigidBody(
                 mass=mass, centre=centre.round(2) + 0.0, inertia=np.diag(np.diag(inertia))
             )
-            return Sourced(body, f"the mass matrix of {files.name}, less turbine and added mass")
+            return Sourced(body, f"{OF_MASS_MATRIX} of {files.name}, less turbine and added mass")
     return None
+
+
+def _carried_mass(files: LinFiles, added: np.ndarray, gravity: float) -> float:
+    """Return the mass [kg] that water and moorings carry in calm air; NaN if it is unknown.
+
+    Their upward force is the operating point of a load input. `added` (6, 6) is the added mass.
+    """
+    record, heave = files.records[0], 2
+    if files.entry.wind_speed or record.state_derivative is None:
+        return np.nan
+    (column,) = files.inputs.columns("ED Platform Z force")
+    acceleration = record.state_derivative[mechanical_dofs(record)[2]]
+    inertia_force = files.masses[0][heave] @ acceleration - added[heave] @ acceleration[:6]
+    return (record.input_point[column] - inertia_force) / gravity
 
 
 def balanced_depth(model: Model, mooring: Path) -> float | None:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, fields, replace
 from math import isnan
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 from typing import Any
 
 import numpy as np
@@ -35,7 +35,7 @@ from fowtio.formats.hydro.wamit import WAMIT_EXCITATION, WAMIT_RADIATION
 from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
 from fowtio.formats.mooring.fast7 import FAST7_PLATFORM
 from fowtio.formats.mooring.feamooring import FEAMOORING
-from fowtio.formats.mooring.map import MAP
+from fowtio.formats.mooring.map import MAP, anchor_depth
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
@@ -44,15 +44,22 @@ from fowtio.formats.openfast.input import OPENFAST_INPUT, read_input
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
 from fowtio.formats.series.read import SERIES_FORMATS
+from fowtio.formats.text import read_bytes
 from fowtio.study.building.model import build
 from fowtio.study.building.parts import (
+    given,
     is_placeholder,
     missing_inputs,
     mooring_format,
     study_hydro,
     study_modules,
 )
-from fowtio.study.estimates import Sourced, balanced_depth, platform_of_linearisations
+from fowtio.study.estimates import (
+    OF_MASS_MATRIX,
+    Sourced,
+    balanced_depth,
+    platform_of_linearisations,
+)
 from fowtio.study.folder import InputFolder, choice_warning, displaces_water, require_one_floater
 from fowtio.study.from_deck import (
     TURBULENCE,
@@ -61,6 +68,7 @@ from fowtio.study.from_deck import (
     linearisation_rows,
     sea_columns,
 )
+from fowtio.study.linearised_floater import linearised_floater
 from fowtio.study.parts import Parts
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study, load
@@ -97,9 +105,15 @@ class _Draft:
     def linearisations(self) -> list[LinFiles]:
         return [LinFiles(entry) for entry in self.entries]
 
-    @cached_property
+    @property
     def can_be_controlled(self) -> bool:
-        """Whether the generator is free in all linearisations in wind, as a controller needs."""
+        """Whether a controller can act on the blade model, or on linearised free generators."""
+        has_structure = self.files.get("elastodyn") is not None
+        return has_structure or self.has_free_generator
+
+    @property
+    def has_free_generator(self) -> bool:
+        """Whether the generator is free in all linearisations in wind."""
         return all(has_free_generator(e.files[0]) for e in self.entries if e.wind_speed != 0)
 
     @property
@@ -118,6 +132,7 @@ class _Draft:
             path=self.path,
             title=f"Floating turbine from the folder {self.folder.location.resolve().name}",
             hydro=self.files.get("hydro"),
+            hydro_options=given(volume=values.get("hydro_volume")),
             parts=Parts(**parts),
             linearisations=self.entries,
         )
@@ -264,7 +279,8 @@ def _choose_coefficients(draft: _Draft, candidates: list[Path], hydrodyn: HydroD
     else:
         draft.files["hydro"] = path
     if hydrodyn and not has_its_name(path):
-        text = f"{hydrodyn.path} names {stem}, which does not exist; {path} takes its place."
+        text = f"PotFile in {hydrodyn.path} names {stem}, which does not exist"
+        text += f"; {path} takes its place."
         folder.notes.append(choice_warning(text, "Check that it describes the same hull."))
 
 
@@ -292,17 +308,50 @@ def _choose_turbine(draft: _Draft) -> None:
     in_wind = any(entry.wind_speed != 0 for entry in draft.entries)
     if files.get("aerodyn") and not in_wind:  # linearisations have a shear of their own
         files["inflowwind"] = choose("InflowFile", folder.paths(INFLOWWIND), INFLOWWIND.read)
-    if draft.can_be_controlled and (in_wind or files.get("aerodyn")):
-        controllers = folder.paths(DISCON)
-        servo = SERVODYN.read(servodyn) if servodyn else None
-        if draft.is_control_off or (servo and servo.names_baseline):
-            controllers = []
-        elif servo and (servo.discon or servo.notes):  # a note says that the file is faulty
-            controllers = [servo.controller_input]
+    controllers = _controller_files(draft, servodyn) if draft.can_be_controlled else []
+    has_rotor = in_wind or files.get("aerodyn")
+    if not has_rotor:  # the generic rotor then needs the controller's table
+        controllers = [path for path in controllers if elastodyn and _has_rotor_table(path)]
+    if controllers or (has_rotor and draft.can_be_controlled):
         files["controller"] = folder.best("ControllerFile", controllers, DISCON.read)
-    elif in_wind and not files.get("aerodyn"):
+    if in_wind and not (files.get("aerodyn") or files.get("controller")):
         tables = folder.paths(ROTOR_TABLE)
         files["thrust_table"] = folder.best("ThrustTable", tables, ROTOR_TABLE.read)
+
+
+def _controller_files(draft: _Draft, servodyn: Path | None) -> list[Path]:
+    """Return the candidates for ROSCO's input file: the one that ServoDyn names, or else all.
+
+    ServoDyn names it even in a deck for linearisation, whose switches call no library. The search
+    finds the file by its name if it has been moved.
+    """
+    folder = draft.folder
+    found = folder.paths(DISCON)
+    # Without ElastoDyn's file the study has no ServoFile, but the folder may have one.
+    servo_files = [servodyn] if servodyn else folder.named_by_any("ServoFile")[:1]
+    servo_files = servo_files or folder.paths(SERVODYN)
+    servos = folder.readable(servo_files, SERVODYN.read).values()
+    if draft.is_control_off or any(servo.names_baseline for servo in servos if servodyn):
+        return []
+
+    named = []
+    for servo in servos:
+        written = read_input(servo.path).text("DLL_InFile", "")
+        path = servo.controller_input
+        if path is not None and DISCON.recognises(path, read_bytes(path)):
+            named.append(path)
+        else:
+            name = PureWindowsPath(written).name.lower()
+            named += [path for path in found if path.name.lower() == name]
+    return list(dict.fromkeys(named)) or found
+
+
+def _has_rotor_table(controller: Path) -> bool:
+    """Return whether the rotor table of ROSCO's input file exists, or that file is faulty."""
+    try:
+        return DISCON.read(controller).performance_file is not None
+    except FormatError:  # the choice reports it
+        return True
 
 
 def _omit_without_wind_loads(draft: _Draft) -> None:
@@ -313,7 +362,9 @@ def _omit_without_wind_loads(draft: _Draft) -> None:
     rows = draft.linearisations
     locked = [row for row in rows if row.lacks_wind_loads]
     has_turbine = draft.files["elastodyn"] or len(locked) < len(rows)
-    if not locked or draft.files.get("aerodyn") or not has_turbine:
+    controller = draft.files.get("controller")
+    has_table = draft.files["elastodyn"] and controller and _has_rotor_table(controller)
+    if not locked or draft.files.get("aerodyn") or has_table or not has_turbine:
         return
     rows[:] = [row for row in rows if row not in locked]
     draft.entries = tuple(row.entry for row in rows)
@@ -379,7 +430,7 @@ def _whole_deck(draft: _Draft) -> Deck | None:
     )
     # Linearisations give the turbine, but only a deck has the controllers that need no file.
     adds_controller = (
-        deck.has_controller and draft.can_be_controlled and not files.get("controller")
+        deck.has_controller and draft.has_free_generator and not files.get("controller")
     )
     return None if lacks_files or (draft.entries and not adds_controller) else deck
 
@@ -418,7 +469,10 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
     if not modules.has_drag:
         yield "the platform has no drag yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
     if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
-        yield f"{controllers[0]} is not used, because the linearisations have no free generator"
+        yield (
+            f"{controllers[0]} is not used, because a closed loop needs ElastoDyn's file or"
+            " linearisations with a free generator"
+        )
     elif draft.is_control_off and (controllers := folder.paths(DISCON)):
         yield f"{controllers[0]} is not used, because the primary file has CompServo 0"
     elif modules.servodyn and modules.servodyn.names_baseline:
@@ -460,19 +514,42 @@ def _add_values(draft: _Draft) -> None:
             if applies and not is_in_sea and (value := primary.number(name, 0.0)) > 0:
                 draft.values[key] = Sourced(value, f"{name} in {primary.path.name}")
     mooring = draft.files["mooring"]
-    if "WtrDpth" in draft.missing() and mooring and mooring_format(mooring) is MOORDYN:
-        with suppress(FormatError):  # it may leave the depth to its deck
-            depth = moordyn_mooring(MOORDYN.read(mooring)).depth
-            draft.values["depth"] = Sourced(depth, mooring.name)
+    if "WtrDpth" in draft.missing() and mooring and (depth := _stated_depth(mooring)):
+        draft.values["depth"] = Sourced(depth, mooring.name)
 
     if "PtfmMass" in draft.missing() and (platform := _platform(draft)):
         for name in ("mass", "centre", "inertia"):
             rounded = _significant(getattr(platform.value, name))
             draft.values[f"platform_{name}"] = Sourced(rounded, platform.source)
+    if draft.missing().keys() <= {"WtrDpth", "HydroVolume"}:
+        _add_linearised_floater(draft)
     if list(draft.missing()) == ["WtrDpth"]:
         _add_estimated_depth(draft)
     names = {item.key: item.name for item in STUDY_FILE.items().values()}
     folder.notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
+
+
+def _stated_depth(mooring: Path) -> float | None:
+    """Return the depth [m] in a mooring file, or of its anchors; None if its deck gives that."""
+    kind = mooring_format(mooring)
+    with suppress(FormatError):
+        if kind is MOORDYN:
+            return moordyn_mooring(MOORDYN.read(mooring)).depth
+        if kind is MAP:
+            return anchor_depth(MAP.read(mooring))
+    return None
+
+
+def _add_linearised_floater(draft: _Draft) -> None:
+    """Add the values that only linearisations of the whole floater give, if there are any."""
+    has_volume = "HydroVolume" not in draft.missing()
+    platform = draft.values.get("platform_mass")
+    adjusts_mass = platform is not None and platform.source.startswith(OF_MASS_MATRIX)
+    values, notes = linearised_floater(
+        draft.study, draft.linearisations, has_volume=has_volume, adjusts_mass=adjusts_mass
+    )
+    draft.values |= values
+    draft.folder.notes += notes
 
 
 def _platform(draft: _Draft) -> Sourced | None:

@@ -284,6 +284,13 @@ class Options:
         "in closed loop: dynamic inflow or equilibrium wake; deck: as in AeroDyn, or else dynamic",
         "deck",
     )
+    inflow_time: float | None = entry(
+        "InflowTime",
+        number("s", above=0),
+        "time constant of the dynamic inflow, as tau1_const; by default as in AeroDyn, or else from"
+        " radius, wind and induction",
+        None,
+    )
     wind_class: str = entry(
         "WindClass", _CLASS, "IEC wind turbine class, for the extreme turbulence model", "i"
     )
@@ -687,6 +694,8 @@ def load(path: str | Path) -> Study:
     if (centre := contents["centre_of_buoyancy"]) is not None and len(centre) != 2:
         text = f'HydroCOB has {len(centre)} values; expected two, as "x y"'
         contents.problem("centre_of_buoyancy", text)
+    if contents["inflow_time"] and contents["inflow"] == "equilibrium":
+        contents.problem("inflow_time", "InflowTime has no effect with Inflow equilibrium")
     tower = read_tower(contents)
     _check_sources(contents, rotor)
     _check_modules(contents)

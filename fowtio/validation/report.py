@@ -32,7 +32,7 @@ from fowtio.report.provenance import input_table
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.checks import operating_point_alerts
-from fowtio.results.inputs import input_files, repeat_command
+from fowtio.results.inputs import input_files, repeat_command, turbine_statement
 from fowtio.results.report.check_and_modes import model_contents
 from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.building.source import source_of
@@ -209,6 +209,9 @@ def _lead(study: StudyValidation) -> str:
         f" {reference_program(study) or 'reference data'} in {cases}, from"
         f" {with_count(records, 'record')}."
     ]
+    model = study.operating_points.model
+    if (source := source_of(model)) and source.study.linearisations:
+        sentences.append(turbine_statement(model))
     assumed = dict.fromkeys(name for case in study.inferred for name in case.assumptions)
     if assumed:
         sentences.append(f"Section 1 lists what had to be assumed: {', '.join(assumed)}.")

@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.analysis.load_case import SAME_SPEED, Operation
-from fowtio.analysis.model import Model, TurbineModel
+from fowtio.analysis.model import ALL_DOFS, Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
@@ -19,6 +19,8 @@ from model.environment.rotor_wind import RotorSensitivity
 from model.turbine.control.response import mounted_response
 from model.turbine.structure.channels import YAW_BEARING_FORCES
 from model.turbine.structure.interface import MatrixTurbine
+from model.turbine.structure.kinematics import ROTOR_DOFS
+from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import mounted
 
 # In the scorecard's studies with constant matrices, a DEL of each is 24 to 66 % below OpenFAST's.
@@ -51,6 +53,21 @@ def is_aeroelastic(model: Model, operation: Operation) -> bool:
     if isinstance(turbine, ControlledTurbine):
         return turbine.uses_blades(model)
     return isinstance(turbine, ParkedTurbine | HeldTurbine) and not model.equivalent_structure
+
+
+def turbine_modes(model: Model, operation: Operation) -> set[str]:
+    """Return the elastic degrees of freedom of tower and rotor in an operating condition."""
+    if table := turbine_table(model, operation):
+        points = table.neighbours(operation.wind_speed)
+        available = {dof for point in points for dof in point.matrices.dofs}
+    elif is_aeroelastic(model, operation):
+        available = {*TOWER_MODES, *model.structure.rotor_dofs}
+    else:  # a rotor table has a rigid rotor
+        available = set(TOWER_MODES)
+    if model.dofs == ALL_DOFS:
+        return available & {*TOWER_MODES, *ROTOR_DOFS}
+    # The structure supplies any tower mode that the matrices lack.
+    return {*model.tower_modes, *(available & set(ROTOR_DOFS) & set(model.dofs))}
 
 
 def has_given_hub_loads(model: Model, operation: Operation) -> bool:

@@ -196,6 +196,7 @@ def _aerodynamic_parts(
     closed_loop = has_rotor_model and source.original.closed_loop
     aeroelastic = is_aeroelastic(model, case.operation)
     has_blades = has_rotor_model and aeroelastic
+    follows_inflow = study.options.inflow == "deck" and study.options.inflow_time is None
     return {
         "aerodynamics": (is_deck_case or has_wind_loads) and not has_rotor_table,
         "wind": has_wind_loads,
@@ -203,7 +204,7 @@ def _aerodynamic_parts(
         "closed loop": closed_loop,
         "elements": has_wind_loads and aeroelastic,
         "blades": has_blades,
-        "inflow": (closed_loop or has_blades) and study.options.inflow == "deck",
+        "inflow": (closed_loop or has_blades) and follows_inflow,
         "matrices in wind": in_wind and not aeroelastic,
         "matrices in operation": in_wind and case.parked is None and not aeroelastic,
         "table in closed loop": closed_loop and not aeroelastic,

@@ -22,6 +22,7 @@ from fowtio.results.checks.registry import Finding, Inaccuracy, check, run_check
 from fowtio.study.building.source import source_of
 from fowtio.study.operability import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
+from model.catalogue import design_channels
 from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController
 from model.turbine.structure.resonance import REQUIRED_MARGIN
@@ -36,7 +37,7 @@ _SHAKEN = ("RootMxb1", "YawBrMxp", "YawBrMyp", "YawBrMzp", "NcIMUTAxs", "NcIMUTA
 
 def substitute_alerts(model: Model, point: OperatingPoint) -> list[Alert]:
     """Return the alerts on a controller or rotor that stands in for that of the turbine."""
-    codes = ("generic_controller", "baseline_controller", "no_blade_data")
+    codes = ("generic_controller", "baseline_controller", "no_blade_data", "generic_rotor")
     return run_checks("point", (model, point), (), codes)
 
 
@@ -59,7 +60,8 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "open_loop",
-    "For a closed loop, linearise with a free generator and name the controller (ControllerFile).",
+    "For a closed loop, name the controller (ControllerFile). The loop also needs ElastoDyn's file"
+    " (EDFile), or linearisations with a free generator.",
 )
 def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report an operating rotor whose speed and blade pitch are held, without a controller.
@@ -79,16 +81,37 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield INFO, f"{held}.", ""  # needs no remedy
 
 
-@check("point", "no_blade_data", "Name AeroDyn's file (AeroFile), with EDFile or in the deck.")
+@check(
+    "point",
+    "no_blade_data",
+    "Use the blade model, which needs ElastoDyn's file (EDFile) and TurbineModel auto or blades.",
+)
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Report the channels whose variation is underestimated without blade data."""
+    """Report the channels whose variation is underestimated without blade elements."""
     if channels := underestimated_channels(model, point.operation):
         text = (
-            "Without blade data, the rotor lacks its periodic loads and a part of its turbulent "
-            "loads. The DELs of side-side and vertical loads and of the nacelle's accelerations "
-            f"can be too low by two thirds ({', '.join(channels)}), and the others by a quarter."
+            "The DELs of side-side and vertical loads and of the nacelle's accelerations can be too"
+            f" low by two thirds ({', '.join(channels)}), and the other DELs by a quarter. The"
+            " turbine has constant matrices, which lack the periodic loads of the blades and a part"
+            " of their turbulent loads."
         )
         yield Inaccuracy(WARNING, text, channels=channels)
+
+
+@check("point", "generic_rotor", "For design loads in storms, name AeroDyn's file (AeroFile).")
+def _generic_rotor_in_storm(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report a generic rotor that is parked or idles in wind.
+
+    The size of the error is that of docs/validation/linearisations.md.
+    """
+    is_generic = model.aerodynamics is not None and model.aerodynamics.is_generic
+    if is_generic and point.system.linear_turbine.stalls:
+        text = (
+            "The wind loads of the parked or idling turbine are uncertain: its motions and loads"
+            " can be 20 % too low or 40 % too high. The generic rotor is fitted to the operating"
+            " turbine, which tells little about the inner blade, stall and the drag of the tower."
+        )
+        yield Inaccuracy(WARNING, text, channels=design_channels(point.outputs.names))
 
 
 def _acting_controller(model: Model, point: OperatingPoint) -> str:

@@ -12,6 +12,7 @@ import numpy as np
 
 from fowtio.alerts import first_few, has_errors, notes_of, with_count
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
+from fowtio.analysis.model import Model
 from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, USED
 from fowtio.formats.hydro.common import describe_contents
@@ -113,6 +114,7 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
         else input_files(operating_points.model),
         **{key: getattr(operating_points.model, key) for key in ("depth", "density", "gravity")},
         "metacentric_heights": operating_points.model.metacentric_heights,
+        "turbine": turbine_data(operating_points.model),
         "hydrostatics": operating_points.model.hydro.contents.stiffness,
         "units": units,
         "case": study_path(operating_points),
@@ -192,8 +194,14 @@ def study_path(operating_points: OperatingPoints) -> Path | None:
     return operating_points.model.source.study.path if operating_points.model.source else None
 
 
+def turbine_data(model: Model) -> dict[str, str] | None:
+    """Return the model of the turbine and the use of the .lin files, as the JSON documents do."""
+    source = source_of(model)
+    return source.turbine_origin._asdict() if source and source.turbine_origin else None
+
+
 def model_contents(operating_points: OperatingPoints) -> Rows:
-    """Return the water, hydrodynamics, mooring and degrees of freedom of a study."""
+    """Return the water, hydrodynamics, mooring, degrees of freedom and turbine of a study."""
     model = operating_points.model
     hydro = model.hydro
     system = operating_points.points[0].system
@@ -225,6 +233,9 @@ def model_contents(operating_points: OperatingPoints) -> Rows:
             ", ".join(dict.fromkeys(d for p in operating_points.points for d in p.system.dofs)),
         ),
     ]
+    if turbine := source.turbine_origin:
+        rows.append(("turbine", turbine.description))
+        rows += [("linearisations", turbine.linearisations)] if turbine.linearisations else []
     # The optional rows follow that of the hydrodynamics.
     if consistency := consistency_text(hydro):
         rows.insert(3, ("radiation", consistency))

@@ -25,9 +25,9 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, dof_list
 from fowtio.report.table import Table, number
 from fowtio.results import tables
-from fowtio.results.inputs import input_files, origin, repeat_command
+from fowtio.results.inputs import input_files, origin, repeat_command, turbine_statement
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
-from fowtio.results.report.check_and_modes import mode_data, study_path
+from fowtio.results.report.check_and_modes import mode_data, study_path, turbine_data
 from fowtio.results.report.members import (
     MemberCheck,
     member_table,
@@ -183,7 +183,7 @@ def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None
 
 
 def _lead(results: StudyResults) -> str:
-    """Return in two sentences what was analysed."""
+    """Return in a few sentences what was analysed, and with which model of the turbine."""
     model = results.model
     count = len(model.mooring.line_names) if model.mooring else 0
     lines = f", with {with_count(count, 'mooring line')}" if count else ""
@@ -193,8 +193,8 @@ def _lead(results: StudyResults) -> str:
         f"The turbine has a rotor diameter of {model.rotor.diameter:.4g} m. Its floater displaces"
         f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. This report"
         f" gives natural periods, motions and loads in {cases}, from the linearised equations of"
-        " motion in the frequency domain."
-    )
+        f" motion in the frequency domain. {turbine_statement(model)}"
+    ).strip()
 
 
 def _member_checks(results: StudyResults) -> list[MemberCheck]:
@@ -344,6 +344,7 @@ def _data(results: StudyResults) -> dict:
         "case": study_path(results),
         "title": origin(results.model)["title"],
         "settings": results.settings,
+        "turbine": turbine_data(results.model),
         "states": cases,
         "modes": mode_data(results.points[0]),
         "notes": notes_of(results.alerts),

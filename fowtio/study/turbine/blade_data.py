@@ -128,6 +128,8 @@ def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, l
 def dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
     """Return the delay of the wake that Inflow selects; None for a wake in equilibrium."""
     wanted = study.options.inflow
+    if wanted != "equilibrium" and study.options.inflow_time:
+        return DynamicInflow(time_constant=study.options.inflow_time)
     if wanted == "deck" and (deck or study.parts.aerodyn):
         path = deck.aerodyn if deck else study.parts.aerodyn
         return dynamic_inflow_of(read_input(path)) if path else None

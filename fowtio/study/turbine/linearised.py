@@ -78,6 +78,27 @@ class _SteadyLoads(NamedTuple):
     torque: float  # N m
 
 
+class UnexplainedSupport(NamedTuple):
+    """The terms of a linearised floater that a model of it lacks, about the origin.
+
+    Attributes
+    ----------
+    excess : ConstantMatrices
+        The stiffness and damping of the files less those of the model; zero where they are unknown.
+    lift : float
+        The upward force in the files less that of the model [N]; NaN if heave was locked.
+    whole : ConstantMatrices
+        The mass and stiffness of the whole system in the files, against which a term can be small.
+    offset : (6,) array
+        The position of the platform in the files [m, rad].
+    """
+
+    excess: ConstantMatrices
+    lift: float
+    whole: ConstantMatrices
+    offset: np.ndarray
+
+
 @dataclass(frozen=True, eq=False)
 class Candidates:
     """What files may contain. Those at lower wind speeds add what they were found to contain.
@@ -231,6 +252,48 @@ class LinearisedTurbine:
             loads=loads,
         )
 
+    @cached_property
+    def unexplained_support(self) -> UnexplainedSupport | None:
+        """What the files have below the tower beyond the candidate floater.
+
+        It is None unless the files contain a whole floater with the mass of that candidate.
+        """
+        derivatives, separated = self._derivatives, self._separation
+        expected, below = self._masses
+        acceleration, support_force = derivatives.mean_acceleration, self._support_force()
+        if below.contents != "system" or acceleration is None or support_force is None:
+            return None
+        platform, *others = self._parts
+        of_candidate = Below("system", platform.mass, sum(part.mass for part in others))
+        candidate = replace(expected, support_mass=of_candidate.mass(derivatives.point[:6]))
+        whole_mass = separated.mass[:6, :6] + separated.support_mass
+        excess_mass = _relative_size(separated.support_mass - candidate.support_mass, whole_mass)
+        if max(excess_mass, candidate.misfit) > SAME_MASS:
+            return None
+
+        # In wind, only a tower-base load tells the support's damping from the rotor's.
+        free = derivatives.free[:6]
+        is_known = free & (separated.measured | (derivatives.wind_speed == 0))
+        damping = self._total_damping - self._damping[:6, :6] - sum(p.damping for p in others)
+        stiffness = self._support_stiffness - sum(part.stiffness for part in self._parts)
+        force = self._mean_loads.balance - self._steady_loads.force[:6]
+        excess = ConstantMatrices(
+            "unexplained support",
+            PLATFORM_DOFS,
+            stiffness=stiffness * np.outer(free, free),
+            damping=damping * np.outer(is_known, is_known),
+        )
+        whole_stiffness = self._total_resistance(derivatives.accelerations[:, :6])
+        whole = replace(excess, mass=whole_mass, stiffness=whole_stiffness)
+        to_origin = Frame(tuple(self._known.structure.reference_point))
+        heave = 2
+        return UnexplainedSupport(
+            excess=replace(excess, **to_origin.equations(excess)),
+            lift=float(force[heave]) if free[heave] else np.nan,
+            whole=replace(whole, **to_origin.equations(whole)),
+            offset=self._offset,
+        )
+
     @property
     def _spin(self) -> np.ndarray | None:
         """The motion (dofs,) that turns the rotor about its shaft by 1 rad; None if it is locked.
@@ -267,10 +330,15 @@ class LinearisedTurbine:
     @cached_property
     def _parts(self) -> list[ConstantMatrices]:
         """The parts of the candidate floater at the operating point, about the reference point."""
+        origin = Frame(tuple(-self._known.structure.reference_point))
+        parts = self.candidates.floater(self._offset.tolist())
+        return [replace(part, **origin.equations(part)) for part in parts]
+
+    @property
+    def _offset(self) -> np.ndarray:
+        """The motions (6,) of the platform's origin at the operating point [m, rad]."""
         reference = self._known.structure.reference_point
-        offset = displaced_point(-reference, self.files.inputs.point[:6])[0]
-        origin = Frame(tuple(-reference))
-        return [replace(p, **origin.equations(p)) for p in self.candidates.floater(offset.tolist())]
+        return displaced_point(-reference, self.files.inputs.point[:6])[0]
 
     # --- masses -----------------------------------------------------------------------------------
 

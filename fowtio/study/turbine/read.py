@@ -16,7 +16,7 @@ from fowtio.analysis.model import NAME_ELASTODYN, Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
-from fowtio.errors import CaseError, FormatError, ModelError, Problem
+from fowtio.errors import CaseError, ModelError, Problem
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.modules import Modules
 from fowtio.formats.deck.turbine.controller import deck_controller, with_generator
@@ -461,9 +461,9 @@ def _of_controller_file(
     """Return the controller of a DISCON.IN and the path of its rotor table; raise FormatError."""
     discon = read_discon(path)
     if discon.performance_file is None and not has_blades:
-        name = read_parameters(path).text("PerfFileName", "none")
-        hint = "Put the table beside this file, or correct PerfFileName"
-        raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
+        parameters = read_parameters(path)
+        name = parameters.text("PerfFileName", "none")
+        raise parameters.missing("PerfFileName", name, "The table may also lie beside this file")
     controller = with_generator(discon.controller, servodyn)
     return controller, discon.performance_file
 

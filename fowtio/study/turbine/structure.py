@@ -387,9 +387,12 @@ def _turbine_mass(
             continue
         if error < ANOTHER_PLATFORM:
             # Surge, sway and heave must have the same mass. If they differ only by the rounding of
-            # the files, all take that of heave, from which the least added mass was subtracted.
-            if np.ptp(np.diag(mass)[:3]) < ROUNDING * files.mass[0, 0]:
-                mass[range(3), range(3)] = mass[2, 2]
+            # the files, all take the best value. The tower-base loads give it with the digits of
+            # the turbine's mass. Otherwise it is that of heave, which has the least added mass.
+            rounding = ROUNDING * files.mass[0, 0]
+            if np.ptp(np.diag(mass)[:3]) < rounding:
+                is_measured = abs(from_base_loads[0, 0] - mass[2, 2]) < rounding
+                mass[range(3), range(3)] = from_base_loads[0, 0] if is_measured else mass[2, 2]
             return (mass + mass.T) / 2
         reason = f"the remaining inertia contradicts its tower-base loads by {error:.0%}"
     text = (

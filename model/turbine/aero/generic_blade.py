@@ -69,8 +69,10 @@ class Shape(NamedTuple):
         The twist of the whole blade.
     twist, twist_curvature : float
         The decrease of the twist towards the tip, and its excess at both ends of the blade.
-    drag, stall : float
-        The drag in attached flow, and the angle of stall at positive lift.
+    drag, drag_rise : float
+        The least drag of the aerofoil, and its increase with the lift.
+    stall : float
+        The angle of stall at positive lift.
     prebend : float
         The upwind curvature of the unloaded blade.
     """
@@ -81,6 +83,7 @@ class Shape(NamedTuple):
     twist: float = 0.0
     twist_curvature: float = 0.0
     drag: float = 0.0
+    drag_rise: float = 0.0
     stall: float = 0.0
     prebend: float = 0.0
 
@@ -147,8 +150,8 @@ def _generic_blade(structure: TurbineStructure, shape: Shape) -> BladeSections:
 def _first_twist(structure: TurbineStructure, radius: NDArray) -> tuple[NDArray, float]:
     """Return a first estimate of the twist at radii (sections,) [m], and its scatter [rad].
 
-    Most ElastoDyn files repeat the aerodynamic twist as the structural one. Others have zero, or the
-    direction of the principal axes, which is erratic in the round root.
+    Most ElastoDyn files repeat the aerodynamic twist as the structural one. Others have zero, or
+    the direction of the principal axes, which is erratic in the round root.
     """
     usual = np.radians(np.interp(radius / radius[-1], _RADIUS_RATIOS, _TWIST_DEGREES))
     if (blade := structure.blade) is not None:
@@ -168,8 +171,9 @@ def _polar(shape: Shape) -> tuple[NDArray, NDArray]:
     angles, lifts = np.hstack([*branches, _SEPARATED_LIFT])
     lift = scipy.interpolate.PchipInterpolator(angles, lifts)(from_zero_lift)
 
+    least_drag = _MINIMUM_DRAG * np.exp(0.3 * shape.drag)
+    attached_drag = least_drag + 0.005 * np.exp(0.6 * shape.drag_rise) * (lift - 0.3) ** 2
     # The drag of separated flow grows from the first sign of stall to about 25° beyond it.
-    attached_drag = _MINIMUM_DRAG * np.exp(0.3 * shape.drag) * (1 + 0.6 * (lift - 0.3) ** 2)
     onsets = [-35.0, -9.0, 14.0 * stall_factor, 36.0 * stall_factor]
     separation = np.interp(from_zero_lift, onsets, [1.0, 0.0, 0.0, 1.0])
     return lift, attached_drag + separation * _BROADSIDE_DRAG * np.sin(_ANGLES) ** 2

@@ -49,7 +49,7 @@ MEAN, PER_WIND, PER_PITCH, PER_SPEED = range(4)
 
 # The errors that count as one in the fit, relative to the `_scales` of the loads. A mean load sets
 # the mean position. A derivative has the rounding and the finite steps of the linearisation.
-_TOLERANCES = np.array([0.003, 0.02, 0.02, 0.04])
+_TOLERANCES = np.array([0.003, 0.007, 0.007, 0.015])
 _TABLE_TOLERANCE = 0.03  # another program has made the table, often for a rigid rotor in shear
 _TOWER_DRAG_SCATTER = 0.4
 _NO_TOWER_DRAG = 0.2  # a smaller coefficient is the residual of files without that drag
@@ -156,7 +156,7 @@ class _FitProblem:
         return _TOWER + 1 + int(self._lacks_pitch.sum())
 
     def improved(self, start: NDArray) -> scipy.optimize.OptimizeResult:
-        """Return better parameters `x` and their `cost`, with the correction measured at `start`."""
+        """Return better parameters `x` and their `cost`, with the correction found at `start`."""
         correction = self._correction(start)
         # Unlike in a rigid blade, a prebend straightens a blade that the thrust bends downwind.
         per_prebend = self._correction(start + np.eye(self.size)[_PREBEND]) - correction

@@ -39,22 +39,22 @@ rows:
   when: x and YawSpr <= 0
   minor: not CompAero
   part: structure
-  text: Without a yaw spring in ServoDyn or the study (YawSpr), the nacelle is locked to the tower top. In OpenFAST
-    it turns freely.
+  text: Without a yaw spring in ServoDyn or the study (YawSpr), the nacelle is locked to the tower top. This
+    can halve the DEL of its side-side acceleration (NcIMUTAys). Without any spring, it turns freely in OpenFAST.
 - not_modelled: DrTrDOF
   when: x and DTTorSpr <= 0
   part: structure
   text: Without a torsional spring (DTTorSpr), the shaft is rigid.
 - &locked
-  not_modelled: FlapDOF1
+  not_modelled: FlapDOF2
   when: x
   minor: true
-  part: locked flap1
+  part: locked flap2
   also: true
   text: The mode is rigid. This shifts the tower frequencies, and changes blade loads and nacelle
     accelerations.
-- {<<: *locked, not_modelled: FlapDOF2, part: locked flap2}
-- {<<: *locked, not_modelled: EdgeDOF, part: locked edge1}
+- {<<: *locked, not_modelled: FlapDOF1, part: locked flap1, alert: missing_modes}
+- {<<: *locked, not_modelled: EdgeDOF, part: locked edge1, alert: missing_modes}
 - not_modelled: DrTrDOF
   when: x
   minor: DTTorSpr > 10 * GenIner * GBRatio ** 2  # torsional frequency above 0.5 Hz
