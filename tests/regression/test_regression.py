@@ -59,6 +59,21 @@ def linearisation_files():
     return analysed(fowtio.build(OC4 / "oc4_files.fowt"), RATED)
 
 
+def _files_with_controller(turbine_model):
+    """The spar without a deck or blade data, between the wind speeds of its linearisations."""
+    study = fowtio.load(VALIDATION / "scorecard/spar_5mw/files.fowt")
+    study = replace(study, options=replace(study.options, turbine_model=turbine_model))
+    return analysed(fowtio.build(study), replace(RATED, wind_speed=16.0))
+
+
+def generic_rotor():
+    return _files_with_controller("blades")
+
+
+def controlled_matrices():
+    return _files_with_controller("matrices")
+
+
 def second_order_waves():
     case = replace(STORM, sea=replace(SEA, heading=0.0))  # the only heading of the QTF
     return analysed(fowtio.build(OC4 / "oc4_drift.fowt"), case)
@@ -114,7 +129,7 @@ def loads():
 
 ANALYSES = (
     *(closed_loop, ropes, no_drag, linearisation_files, second_order_waves, farm),
-    *(simulation, fmu, loads),
+    *(generic_rotor, controlled_matrices, simulation, fmu, loads),
 )
 
 

@@ -37,7 +37,7 @@ from model.loads.sn_curves import SNCurve
 NO_LIMIT = "no limit"
 NOT_CHECKED = "not checked"
 LOWER_BOUND = "lower bound"
-NO_BLADE_DATA = "no blade data"
+NO_BLADE_DATA = "no blade model"
 ASSUMED = "strength assumed"
 IN_SUBDYN = "tower in SubDyn"
 BASE_ONLY = "base only"
@@ -353,8 +353,8 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
     doubts = (
         row.doubt,
         "no tower resonance" if study.missing_resonance else "",
-        NO_BLADE_DATA if _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)) else "",
         _unevaluated_part(study),
+        NO_BLADE_DATA if _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)) else "",
     )
     row = replace(row, where=study.weakest_station.label, doubt=next(filter(None, doubts), ""))
     row = _advised(row, lambda _: thicker_walls(study.stations, attrgetter("fatigue_wall")))
@@ -392,7 +392,8 @@ def _tower_stress(study: LifetimeLoads, doubt: str, severe: LoadTable) -> Criter
     if not study.has_tower_stress:
         return Criterion(name=name, doubt=IN_SUBDYN)
     worst = max(study.stations, key=lambda station: station.stress_utilisation)
-    doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else _unevaluated_part(study))
+    doubt = doubt or _unevaluated_part(study)
+    doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
     row = Criterion(name=name, unit="Pa", limit=worst.strength, where=worst.label, doubt=doubt)
     row = _below(row, worst.stress, worst.case)
     return _advised(row, lambda _: thicker_walls(study.stations, attrgetter("yield_wall")))

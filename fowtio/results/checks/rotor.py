@@ -70,7 +70,7 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """
     if not isinstance(turbine_model(model, point.operation), TabulatedTurbine | HeldTurbine):
         return
-    held = "Rotor speed and blade pitch are held at the values of the turbine's matrices"
+    held = "Rotor speed and blade pitch are held at the values of the linearised turbine"
     if point.wind is not None and point.turbine.rotor_speed:
         text = (
             f"{held}. In turbulent wind, a controller changes the variation of thrust, surge, "
@@ -84,7 +84,7 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "no_blade_data",
-    "Use the blade model, which needs ElastoDyn's file (EDFile) and TurbineModel auto or blades.",
+    "Use the blade model (TurbineModel blades), which needs ElastoDyn's file as EDFile or in a Deck.",
 )
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report the channels whose variation is underestimated without blade elements."""

@@ -11,6 +11,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.errors import CaseError, Problem
+from fowtio.formats.deck.deck import Deck
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_files import LinFiles
 
@@ -80,7 +81,13 @@ def _enumerated(phrases: Sequence[str]) -> str:
 
 
 def why_matrices(
-    model: Model, study: Study, files: Sequence[LinFiles], *, has_control: bool, has_table: bool
+    model: Model,
+    study: Study,
+    deck: Deck | None,
+    files: Sequence[LinFiles],
+    *,
+    has_control: bool,
+    has_table: bool,
 ) -> str:
     """Return a clause on why the operating turbine is not the blade model; empty if it is.
 
@@ -101,6 +108,9 @@ def why_matrices(
     if obstacle and wanted == BLADES:
         text = f"TurbineModel is {BLADES}, but {obstacle}. Add what is missing, or remove the line"
         raise CaseError([Problem(text, study.path)])
+    # Such a deck describes a floater in calm air, whose AeroDyn file may be of any rotor.
+    if wanted != BLADES and not obstacle and deck and not (deck.aerodynamics or has_control):
+        return "the deck has AeroDyn switched off"
     return obstacle
 
 

@@ -127,13 +127,16 @@ class LinearisedTurbine:
     by_blades : bool
         Take the wind gradients and the rotational sampling from the blade node inputs.
     is_replaced : bool
-        Whether blade data give the turbine instead, so that the limits of the files do not matter.
+        Whether the blade model gives the turbine, so that the limits of the files do not matter.
+    load_alerts : list of Alert
+        The doubts about the mean loads, which also concern a generic rotor. `point` collects them.
     """
 
     files: LinFiles
     candidates: Candidates
     by_blades: bool = False
     is_replaced: bool = False
+    load_alerts: list[Alert] = field(default_factory=list, init=False)
     _mass_alerts: list[Alert] = field(default_factory=list, init=False)
     _notes: list[str | Alert] = field(default_factory=list, init=False)
 
@@ -160,7 +163,8 @@ class LinearisedTurbine:
         names = "; ".join(part.name for part in removed) or "nothing"
         notes: list[str | Alert] = [f"contains {contents}; removed: {names}", *self._mass_alerts]
         if not self.is_replaced:
-            notes += [*self._notes, *record_alerts(self.files, self._known.structure.rotor.blades)]
+            notes += [*self._notes, *self.load_alerts]
+            notes += record_alerts(self.files, self._known.structure.rotor.blades)
         notes += [*self._floater_alerts(), *self._wind_alerts(), *self._eigenvalue_notes()]
         notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
         return TurbinePoint(
@@ -227,7 +231,7 @@ class LinearisedTurbine:
         # FAST v7 has no drag of the tower, so its thrust gives the surge force.
         if self._determines_surge_force or self.files.links(FAST7) or np.isnan(self._rotor_thrust):
             loads[SURGE_FORCE, MEAN] = steady.force[surge]
-        loads[SHAFT_TORQUE, MEAN] = steady.torque or np.nan
+        loads[SHAFT_TORQUE, MEAN] = _first_known(self._driving_torque, steady.torque or np.nan)
 
         # The generalised forces (dofs, 3) per unit of wind speed, blade pitch and rotor speed
         slopes = np.full((len(turbine.dofs), 3), np.nan)
@@ -306,6 +310,20 @@ class LinearisedTurbine:
         if not derivatives.free[:6].all():
             return None
         return reindex(self._separation.hub.spin, PLATFORM_DOFS, derivatives.dofs)
+
+    @property
+    def _driving_torque(self) -> float | None:
+        """The rotor's torque [N m] from the equation of a free generator; None without one.
+
+        An output of the torque is biased by 1 % if few azimuths sample the shadow of the tower.
+        """
+        derivatives = self._derivatives
+        generator_torque = derivatives.input_point(TORQUE)
+        is_known = generator_torque is not None and derivatives.mean_acceleration is not None
+        if GENERATOR not in derivatives.dofs or not is_known:
+            return None
+        excess = self._steady_loads.force[derivatives.dofs.index(GENERATOR)] / self._torque_scale
+        return self._known.structure.drivetrain.torque_ratio * generator_torque + excess
 
     @property
     def _torque_scale(self) -> float:
@@ -936,7 +954,7 @@ class LinearisedTurbine:
     def _estimated_thrust(self) -> float:
         """Return a thrust [N] estimated from its derivatives, for files that do not give it.
 
-        This works only for FAST v7, and adds a warning to the notes. Otherwise it raises
+        This works only for FAST v7, and adds one of the `load_alerts`. Otherwise it raises
         ValueError.
         """
         files = self.files
@@ -952,7 +970,7 @@ class LinearisedTurbine:
             f"the mean thrust is estimated from its derivatives as {thrust / 1e3:.3g} kN, so the"
             " mean position and loads may be wrong by 10 %"
         )
-        self._notes.append(files.warning(text, f"{remedy}."))
+        self.load_alerts.append(files.warning(text, f"{remedy}."))
         return thrust
 
     # --- equations --------------------------------------------------------------------------------

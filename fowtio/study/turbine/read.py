@@ -35,7 +35,7 @@ from fowtio.study.turbine.blade_data import (
     with_mean_wind,
     with_tower_drag,
 )
-from fowtio.study.turbine.choice import TurbineOrigin, turbine_origin, why_matrices
+from fowtio.study.turbine.choice import BLADES, TurbineOrigin, turbine_origin, why_matrices
 from fowtio.study.turbine.dofs import has_modes, study_dofs
 from fowtio.study.turbine.fitted_rotor import fit_alerts, rotor_fit
 from fowtio.study.turbine.generic import generic_controller
@@ -74,6 +74,7 @@ class _Linearised(NamedTuple):
     points: dict[LinFiles, TurbinePoint]  # the turbine with rotor speed and pitch held
     rotors: list[FreeRotor]  # the turbine in wind with a free generator, for a closed loop
     loads: dict[LinFiles, LinearisedLoads]  # of the turning rotor, for a generic one
+    load_alerts: list[Alert]  # the doubts about these loads
     problems: dict[LinFiles, str]  # why the other files give no turbine
 
 
@@ -99,7 +100,12 @@ def with_turbine(
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
     any_table = table or model.thrust_table
     reason = why_matrices(
-        model, study, files, has_control=controller is not None, has_table=any_table is not None
+        model,
+        study,
+        deck,
+        files,
+        has_control=controller is not None,
+        has_table=any_table is not None,
     )
     by_blades = not reason
 
@@ -119,8 +125,9 @@ def with_turbine(
         fit = rotor_fit(model, list(linearised.loads.values()), any_table)
         model = replace(model, aerodynamics=fit.aerodynamics)
         pitches |= dict(zip(linearised.loads, fit.pitches.tolist(), strict=True))
-        contributions += ["the loads to which the generic rotor is fitted"] * bool(linearised.loads)
-        notes += fit_alerts(fit, any_table)
+        if linearised.loads:
+            contributions.append("the loads to which the generic rotor is fitted")
+        notes += [*fit_alerts(fit, any_table), *linearised.load_alerts]
     if by_blades and (model.aerodynamics is None or _lacks_pitch(controller, pitches)):
         _raise_problems(study, linearised.problems)
     model = with_tower_drag(model, study, deck)
@@ -139,8 +146,9 @@ def with_turbine(
     contributions = [*_matrices_at(own), *contributions]
 
     if controller is not None:
-        has_rotor_table = study.rotor is not None and not closed_loop
-        uses_table = has_rotor_table and not (by_blades and _is_generic(model))
+        # A RotorTable replaces AeroDyn's blades unless the study asks for these.
+        prefers_blades = by_blades and (_is_generic(model) or study.options.turbine_model == BLADES)
+        uses_table = study.rotor is not None and not closed_loop and not prefers_blades
         controlled = ControlledTurbine(
             table=table,
             loads="table" if uses_table else study.options.rotor_loads,
@@ -346,7 +354,7 @@ def _linearised(
     # Files without a deck of their own are compared with the study's turbine and floater.
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
-    found = _Linearised(points={}, rotors=[], loads={}, problems={})
+    found = _Linearised(points={}, rotors=[], loads={}, load_alerts=[], problems={})
     for lin_files in files:
         candidates, notes = _candidates(lin_files, deck, of_study)
         is_replaced = lin_files in replaced
@@ -361,6 +369,7 @@ def _linearised(
             continue
         if lin_files.gives_rotor_loads:
             found.loads[lin_files] = turbine.aerodynamic_loads
+            found.load_alerts.extend(turbine.load_alerts)
         notes += tower_alerts(lin_files, point.matrices, candidates.turbine, is_replaced)
         # If the study's tower or top masses differ from the linearised ones, they replace them.
         matrices, changed = with_study_structure(

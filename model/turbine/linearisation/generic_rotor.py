@@ -49,7 +49,7 @@ MEAN, PER_WIND, PER_PITCH, PER_SPEED = range(4)
 
 # The errors that count as one in the fit, relative to the `_scales` of the loads. A mean load sets
 # the mean position. A derivative has the rounding and the finite steps of the linearisation.
-_TOLERANCES = np.array([0.003, 0.007, 0.007, 0.015])
+_TOLERANCES = np.array([0.005, 0.007, 0.007, 0.015])
 _TABLE_TOLERANCE = 0.03  # another program has made the table, often for a rigid rotor in shear
 _TOWER_DRAG_SCATTER = 0.4
 _NO_TOWER_DRAG = 0.2  # a smaller coefficient is the residual of files without that drag
@@ -254,8 +254,11 @@ class _FitProblem:
         return pitches
 
     def _errors(self, loads: NDArray) -> NDArray:
-        """Return the errors of loads (points, 3, 4), relative to their `_scales`."""
-        return (loads - self._given) / self._scales(self._winds, self._speeds)
+        """Return the relative errors of loads (points, 3, 4)."""
+        scales = self._scales(self._winds, self._speeds)
+        # A pitched rotor has a fraction of the usual mean loads, and these set the mean position.
+        scales[..., MEAN] = np.fmax(np.abs(self._given[..., MEAN]), 0.3 * scales[..., MEAN])
+        return (loads - self._given) / scales
 
     def _correction(self, parameters: NDArray) -> NDArray:
         """Return the loads (points, 3, 4) of the aeroelastic turbine less the rigid rotor's."""

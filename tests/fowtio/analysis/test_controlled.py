@@ -21,6 +21,7 @@ from model.turbine.aero.performance import rotor_derivatives
 from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
 from model.turbine.control.simulation import steady_state
 from model.turbine.linearisation.rotor import performance_through
+from tests.support.models import with_matrices
 
 pytestmark = pytest.mark.extended
 
@@ -114,13 +115,12 @@ def linearised(oc4_folder, tmp_path_factory):
     return fowtio.load(path)
 
 
-def test_linearisations_correct_a_wrong_rotor_table(operating, linearised, monkeypatch):
+def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     """From coefficients that are 20 % too small to those of AeroDyn's blades, which the files do
     not know.
     """
     blades = operating.points[0].controlled.rotor.performance
-    monkeypatch.setattr("fowtio.formats.deck.deck.Deck.read_aerodynamics", lambda deck: None)
-    points = build_model(linearised).turbines[-1].linearised
+    points = build_model(with_matrices(linearised)).turbines[-1].linearised
     assert len(points) == 3
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
     found = performance_through(wrong, points)

@@ -95,7 +95,7 @@ def in_study(fst: Path, **changes):
         ("AeroDyn.dat", "TwrPotent", "1", "info"),
         ("AeroDyn.dat", "Skew_Mod", "1", "info"),
         ("ElastoDyn_Operation.dat", "TipMass(2)", "500", "warning"),
-        ("ElastoDyn_Operation.dat", "EdgeDOF", "True", "info"),
+        ("ElastoDyn_Operation.dat", "FlapDOF2", "True", "info"),
     ],
 )
 @pytest.mark.extended
@@ -114,7 +114,10 @@ def test_modes_that_the_study_locks_are_reported(deck):
     assert not [name for name in switches if name in reported(fst, "info")]
     assert not [entry for entry in fowtio.read_deck(fst).not_modelled if entry.name in switches]
     notes = reported(in_study(fst, dofs=("surge", "pitch", *BLADE_DOFS[:3])), "info")
-    assert [name for name in switches if name in notes] == ["FlapDOF2", "EdgeDOF", "DrTrDOF"]
+    assert [name for name in switches if name in notes] == [
+        "FlapDOF2",
+        "DrTrDOF",
+    ]  # see missing_modes
 
 
 def test_what_the_structure_cannot_have_gives_a_warning(deck):

@@ -20,7 +20,7 @@ from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import LinearisationEntry
 from model.conventions import PLATFORM_DOFS
 from tests.support import ROOT
-from tests.support.models import shared_model
+from tests.support.models import shared_model, with_matrices
 
 SPAR = ROOT / "validation/scorecard/spar_5mw"
 needs_openfast = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
@@ -110,7 +110,7 @@ def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_pa
 @needs_openfast
 @pytest.mark.extended
 @pytest.mark.parametrize("system", ["whole", pytest.param("turbine", marks=pytest.mark.slow)])
-def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system, monkeypatch):
+def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system):
     deck = deck.with_name("operating.fst")
     made = fowtio.linearise(deck, tmp_path / "lin", [18], azimuths=2, system=system)
     trim = made.points[0].trim
@@ -125,9 +125,7 @@ def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system,
     with_blades = assemble_study(fowtio.load(made.study), cases=[case]).points[0]
     assert with_blades.modes.frequency == pytest.approx(theirs.modes.frequency, rel=0.01)
     assert with_blades.mean.offset[[0, 4]] == pytest.approx(theirs.mean.offset[[0, 4]], rel=0.02)
-    # Only without the blades of the deck do the files give the turbine.
-    monkeypatch.setattr("fowtio.formats.deck.deck.Deck.read_aerodynamics", lambda deck: None)
-    ours = assemble_study(fowtio.load(made.study), cases=[case]).points[0]
+    ours = assemble_study(with_matrices(fowtio.load(made.study)), cases=[case]).points[0]
     assert any("linearisation" in str(note) for note in ours.notes)
     # fowtio's blade-element model is within 1.3 % of OpenFAST.
     assert ours.mean.offset[[0, 4]] == pytest.approx(theirs.mean.offset[[0, 4]], rel=0.02)

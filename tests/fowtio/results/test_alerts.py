@@ -35,10 +35,11 @@ def replaced(path, old, new):
     path.write_text(text.replace(old, new, 1))
 
 
-def test_the_embedded_study_warns_only_of_its_held_rotor(oc4, oc4_loads):
+def test_the_embedded_study_warns_only_of_its_held_matrices(oc4, oc4_loads):
     alerts = all_alerts(oc4.model, oc4_loads.values())
     assert [(a.code, a.states) for a in alerts if a.severity != "info"] == [
-        ("open_loop", ("operating",))
+        ("open_loop", ("operating",)),
+        ("no_blade_data", ("operating",)),
     ]
 
 

@@ -30,7 +30,7 @@ from model.turbine.linearisation.turbine import (
     output_index,
 )
 from tests.support import ROOT
-from tests.support.models import shared_model
+from tests.support.models import shared_model, with_matrices
 from validation.tools.third_party import SHARED
 
 VALIDATION = ROOT / "validation"
@@ -40,7 +40,12 @@ CHANNELS = ["PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed"]
 
 @pytest.fixture(scope="module")
 def spar():
-    return fowtio.build(SPAR)
+    return fowtio.build(with_matrices(fowtio.load(SPAR)))
+
+
+@pytest.fixture(scope="module", params=["matrices", "blades"])
+def either_spar(request, spar):
+    return spar if request.param == "matrices" else shared_model(SPAR)
 
 
 def steady(speed):
@@ -62,7 +67,8 @@ def test_files_give_the_responses_of_their_deck(floater):
     The limits are those required of a study without a deck. The means differ by up to 3.1 %, of
     which the first-order yaw error causes half; the scorecard compares both with OpenFAST.
     """
-    of_files = fowtio.analyse(shared_model(VALIDATION / "scorecard" / floater / "files.fowt"))
+    study = with_matrices(fowtio.load(VALIDATION / "scorecard" / floater / "files.fowt"))
+    of_files = fowtio.analyse(fowtio.build(study), study.cases[:2])
     deck = shared_model(VALIDATION / "scorecard" / floater / "study.fowt")
     assert of_files.model.source.deck is None
     for ours, theirs in zip(of_files, fowtio.analyse(deck, deck.cases[:2]), strict=True):
@@ -77,16 +83,18 @@ def test_files_give_the_responses_of_their_deck(floater):
 
 
 @pytest.mark.extended
-def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
+def test_the_steady_closed_loop_is_at_the_trim_of_openfast(either_spar):
     """OpenFAST was trimmed to this controller's speed and torque, within 1 % of the offsets."""
+    spar = either_spar
     for entry in spar.source.study.linearisations:
         mean = fowtio.analyse(spar, [steady(entry.wind_speed)])[0].statistics.select(CHANNELS).mean
         assert mean[:2] == pytest.approx(trimmed_position(entry)[[0, 4]], rel=0.02)
 
 
 @pytest.mark.extended
-def test_the_yaw_bearing_does_not_carry_the_drag_of_the_tower(spar):
+def test_the_yaw_bearing_does_not_carry_the_drag_of_the_tower(either_spar):
     """It would change the moment by 3 MN m. Four azimuths leave 1 % of that at the tower base."""
+    spar = either_spar
     entry = spar.source.study.linearisations[1]
     record = fixed_frame(LinFiles(entry).records)
     expected = 1e3 * record.output_point[output_index(record, "YawBrMyp")]
@@ -139,11 +147,12 @@ def test_a_locked_generator_is_named():
         fowtio.build(replace(study, parts=parts, linearisations=study.linearisations[:2]))
 
 
-def test_a_missing_rotor_table_is_named(spar, tmp_path):
+def test_a_missing_rotor_table_is_named_if_nothing_else_gives_the_rotor(spar, tmp_path):
     study = spar.source.study
     parts = replace(study.parts, controller=Path(shutil.copy(study.parts.controller, tmp_path)))
-    with pytest.raises(FormatError, match="PerfFileName"):
-        fowtio.build(replace(study, parts=parts))
+    with pytest.raises(FormatError, match="PerfFileName") as error:
+        fowtio.build(replace(study, parts=parts, linearisations=()))
+    assert "PerfFileName" in parts.controller.read_text().splitlines()[error.value.line - 1]
 
 
 def test_a_rotor_table_beside_the_controller_counts_as_used(spar, tmp_path):
@@ -199,7 +208,7 @@ def rosco(tmp_path_factory):
     for file in (SHARED / "reference/rosco_lin").iterdir():
         shutil.copyfile(file, folder / "lin" / file.name)
     (folder / "study.fowt").write_text(ROSCO_STUDY.format(shared=SHARED))
-    return fowtio.load(folder / "study.fowt")
+    return with_matrices(fowtio.load(folder / "study.fowt"))
 
 
 @needs_rosco_files

@@ -16,6 +16,7 @@ from fowtio.study.study_file import LinearisationEntry
 from fowtio.study.turbine import lin_files
 from tests.support import ROOT
 from tests.support.lin_samples import planar, without_outputs
+from tests.support.models import with_matrices
 
 SPAR = ROOT / "validation" / "oc3_spar"
 SIMULATED = pd.read_csv(SPAR / "fast7/simulated.csv", index_col="wind_speed")
@@ -120,7 +121,8 @@ def test_first_order_files_with_undeflected_blades_need_elastodyn():
     with pytest.raises(CaseError, match=r"EDFile is missing.*MdlOrder 2"):
         fowtio.build(case)
     elastodyn = fowtio.read_deck(SPAR / "input/oc3.fst").elastodyn.path
-    results = analysed(replace(case, geometry={}, parts=replace(case.parts, elastodyn=elastodyn)))
+    case = replace(case, geometry={}, parts=replace(case.parts, elastodyn=elastodyn))
+    results = analysed(with_matrices(case))
     assert_simulated(results[0], tolerance=0.1)  # as the warning on the thrust states
     assert "linearisation" in warning_codes(results)
     # The file does not state its blade pitch of 15 deg; with 0 deg, this force is 8 % too small.

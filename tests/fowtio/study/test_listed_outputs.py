@@ -14,15 +14,19 @@ from fowtio.study.turbine.lin_files import LinFiles
 from model.turbine.linearisation.mean_load import AERODYNAMIC_THRUST, SHAFT_THRUST
 from model.turbine.linearisation.turbine import fixed_frame, mechanical_dofs, output_index
 from tests.support import ROOT
+from tests.support.models import with_matrices
 
 SCORECARD = ROOT / "validation/scorecard"
 THRUST, TOWER = f"{AERODYNAMIC_THRUST}|{SHAFT_THRUST}", r"TwrBs\w+|YawBr[FM]\w+"
+TURBINES = ("blade data", "generic rotor", "matrices")
 TOLERANCE = 0.03  # required of a study; the drag of the tower is a fifth of the load
 
 
-def mean_errors(floater, files, folder, omitted, blades, tower_drag=True):
+def mean_errors(floater, files, folder, omitted, turbine, tower_drag=True):
     """Return the errors of surge, pitch and tower moment against OpenFAST's trim, and the codes."""
+    blades = turbine == "blade data"
     study = fowtio.load(SCORECARD / floater / ("files_blades.fowt" if blades else "files.fowt"))
+    study = with_matrices(study) if turbine == "matrices" else study
     row = study.linearisations[-1]
     row = replace(row, files=tuple(files or row.files))
     record = fixed_frame(LinFiles(row).records)
@@ -47,11 +51,11 @@ def mean_errors(floater, files, folder, omitted, blades, tower_drag=True):
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize("blades", [True, False])
-def test_the_drag_of_the_tower_acts_once_without_a_thrust_output(tmp_path, blades):
-    errors, codes = mean_errors("spar_5mw", None, tmp_path, [THRUST], blades)
+@pytest.mark.parametrize("turbine", TURBINES)
+def test_the_drag_of_the_tower_acts_once_without_a_thrust_output(tmp_path, turbine):
+    errors, codes = mean_errors("spar_5mw", None, tmp_path, [THRUST], turbine)
     assert errors.max() < TOLERANCE
-    assert ("thrust_with_drag" in codes) != blades
+    assert ("thrust_with_drag" in codes) == (turbine == "matrices")
 
 
 @pytest.mark.slow
@@ -62,13 +66,13 @@ def test_every_accepted_study_has_the_equilibrium_of_openfast(tmp_path, floater,
     deck = SCORECARD / floater / "main.fst"
     made = fowtio.linearise(deck, tmp_path / "made", [speed], overrides={"TwrAero": tower_drag})
     errors = {}
-    for omitted, blades in product([(), (THRUST,), (TOWER,), (THRUST, TOWER)], [True, False]):
+    for omitted, turbine in product([(), (THRUST,), (TOWER,), (THRUST, TOWER)], TURBINES):
         try:
-            found, _ = mean_errors(floater, made.files, tmp_path, omitted, blades, tower_drag)
+            found, _ = mean_errors(floater, made.files, tmp_path, omitted, turbine, tower_drag)
         except CaseError:
-            assert (len(omitted), blades) == (2, False)
+            assert (len(omitted), turbine) == (2, "matrices")
         else:
-            errors[THRUST in omitted, TOWER in omitted, blades] = found.max()
+            errors[THRUST in omitted, TOWER in omitted, turbine] = found.max()
     print(floater, tower_drag, {key: f"{error:.1%}" for key, error in errors.items()})
     assert max(errors.values()) < TOLERANCE
 

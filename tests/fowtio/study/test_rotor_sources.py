@@ -17,6 +17,7 @@ from fowtio.results.tables import statistics_table
 from fowtio.study.from_deck import write_deck_study
 from fowtio.study.from_files import write_files_study
 from tests.support import ROOT
+from tests.support.models import with_matrices
 from validation.tools.third_party import SHARED
 
 VALIDATION = ROOT / "validation"
@@ -96,13 +97,16 @@ def test_a_controller_of_the_study_drives_the_generator_of_the_deck(deck, inputs
 
 @pytest.mark.extended
 def test_a_rotor_table_stands_in_for_missing_blade_data(deck):
-    of_blades, _ = solved(study_of(deck, "no TowerDrag"))  # which needs AeroDyn's file too
+    of_blades, _ = solved(study_of(deck, "no TowerDrag"))
     deck.with_name("AeroDyn.dat").unlink()
-    of_table, _ = solved(study_of(deck, "table RotorLoads"))
+    of_table, _ = solved(study_of(deck, "matrices TurbineModel\nno TowerDrag"))
+    of_generic, _ = solved(study_of(deck, "no TowerDrag"))
     assert "RootMyb1" not in of_table.names
     for name in ("RotSpeed", "GenPwr", "BldPitch1", "PtfmSurge"):
         # 5 % is the limit between two codes; the table is that of a rigid rotor without tilt.
         assert of_table[name].mean == pytest.approx(of_blades[name].mean, rel=0.05), name
+    for name in ("RotSpeed", "GenPwr", "BldPitch1", "PtfmSurge", "RootMyb1"):
+        assert of_generic[name].mean == pytest.approx(of_blades[name].mean, rel=0.05), name
 
 
 @pytest.mark.slow
@@ -125,7 +129,7 @@ def test_init_finds_blade_data(deck, tmp_path):
 
 @pytest.mark.extended
 def test_blade_data_in_open_loop_keep_the_linearised_operating_point():
-    of_files, _ = solved(spar(controller=None, aerodyn=None), 18.0)
+    of_files, _ = solved(with_matrices(spar(controller=None, aerodyn=None)), 18.0)
     of_blades, alerts = solved(spar(controller=None), 18.0)
     for name in ("PtfmSurge", "PtfmPitch", "TwrBsMyt"):  # 5 %: the limit between two codes
         assert of_blades[name].mean == pytest.approx(of_files[name].mean, rel=0.05)
@@ -142,8 +146,8 @@ def test_blades_of_another_rotor_are_noticed():
 
 
 @pytest.mark.extended
-def test_channels_are_marked_without_blade_data():
-    model = fowtio.build(spar(aerodyn=None))
+def test_channels_are_marked_without_the_blade_model():
+    model = fowtio.build(with_matrices(spar()))
     case = model.source.load_cases[0]
     result = fowtio.analyse(model, [case])[0]
     assert "no_blade_data" in {alert.code for alert in all_alerts(model, [result])}

@@ -36,6 +36,7 @@ FLOATER = {
     "PtfmIner": "6.827e9 6.827e9 1.226e10",
 }
 DECK = {"Deck": OC4 / "input/oc4.fst"}
+MATRICES = FLOATER | {"TurbineModel": "matrices"}
 SPRINGS = "4e5 4e5 4e5 1e9 1e9 4e7"  # AddBLin of the decks of the turbine alone
 
 
@@ -159,7 +160,7 @@ def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
     files, deck = row(11, "op11_flex/main.[1-4].lin"), fowtio.read_deck(LIN / "op11_flex/main.fst")
     with pytest.raises(CaseError, match="EDFile is missing"):
         fowtio.build(study(FLOATER, files))
-    model = fowtio.build(study(FLOATER | {"EDFile": deck.elastodyn.path}, files))
+    model = fowtio.build(study(MATRICES | {"EDFile": deck.elastodyn.path}, files))
     assert_same_turbine(matrices(model), matrices(fowtio.build(OC4 / "oc4_flexible.fowt")))
 
 
@@ -214,7 +215,7 @@ def test_estimated_rotor_damping_keeps_roll_stable_in_high_wind(study):
 
 
 def test_unknown_dampers_are_estimated(study, oc4):
-    values = FLOATER | {"EDFile": LIN / "turbine/U11/ElastoDyn.dat"}
+    values = MATRICES | {"EDFile": LIN / "turbine/U11/ElastoDyn.dat"}
     model = fowtio.build(study(values, row(11, "turbine/U11/m.[1-4].lin")))
     assert_same_turbine(matrices(model), matrices(oc4.model, 2))
     assert "estimated as 4e+05 4e+05 4e+05 1e+09" in str(model.turbines[0].points[0].notes)
@@ -230,7 +231,7 @@ def test_another_floater_than_the_linearised_one_is_reported(study):
 @pytest.mark.extended
 def test_the_linearised_platform_is_subtracted_when_the_study_varies_it(study):
     files = row(11, "op11_flex/main.[1-4].lin")
-    values = FLOATER | {"EDFile": fowtio.read_deck(LIN / "op11_flex/main.fst").elastodyn.path}
+    values = MATRICES | {"EDFile": fowtio.read_deck(LIN / "op11_flex/main.fst").elastodyn.path}
     same, varied = (fowtio.build(study(values | v, files)) for v in ({}, {"PtfmCM": "0 0 -14.5"}))
     assert matrices(varied).stiffness[4, 6] == pytest.approx(matrices(same).stiffness[4, 6])
 
@@ -326,7 +327,7 @@ def test_tower_nodes_may_differ_between_files(study, tmp_path):
     """ElastoDyn's file has 24 tower nodes, the linearisation 20: see `with_fitted_mass`."""
     shutil.copytree(OC4, tmp_path / "c", ignore=shutil.ignore_patterns("*.lin", "reference"))
     path = tmp_path / "c/linearisation/turbine/U11/ElastoDyn.dat"
-    values, files = FLOATER | {"EDFile": path}, row(11, "turbine/U11/m.[1-4].lin", "-", SPRINGS)
+    values, files = MATRICES | {"EDFile": path}, row(11, "turbine/U11/m.[1-4].lin", "-", SPRINGS)
     expected = matrices(fowtio.build(study(values, files)))
     path.write_text(re.sub(r"\S+( +TwrNodes)", r"24\1", path.read_text()))
     assert_same_turbine(matrices(fowtio.build(study(values, files))), expected)

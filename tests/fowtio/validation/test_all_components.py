@@ -9,7 +9,7 @@ import fowtio
 from model.loads.sections import ExtraOutputs
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.channels import YAW_BEARING_FORCES
-from tests.support.models import shared_model
+from tests.support.models import shared_model, with_matrices
 from validation.scripts.all_components import (
     CASES,
     CHANNELS,
@@ -62,10 +62,10 @@ def test_a_rigid_rotor_at_rest_has_its_weight_and_no_deflection():
 
 
 @pytest.mark.extended
-def test_linearisation_files_give_the_yaw_bearing_and_no_blade(oc4_folder):
+def test_the_matrices_of_linearisations_give_the_yaw_bearing_and_no_blade(oc4_folder):
     study = fowtio.load(oc4_folder.parent / "scorecard" / "spar_5mw" / "files.fowt")
     options = replace(study.options, extras=ExtraOutputs(all_components=True))
-    model = fowtio.build(replace(study, options=options))
+    model = fowtio.build(with_matrices(replace(study, options=options)))
     statistics = fowtio.analyse(model, [case for case in study.cases if case.name == "high"])[
         0
     ].statistics

@@ -148,20 +148,27 @@ def score_predictions(name: str, study: Study, case: LoadCase, *, simulate: bool
 
 
 def _studies_of_files(study: Study, case: LoadCase) -> Iterator[Study]:
-    """Yield the floater's studies without a deck, with new linearisations for a load case."""
+    """Yield the floater's studies without a deck, for a load case.
+
+    They have new linearisations at the wind speed of the floater's operating blind case, also for
+    its storm. Their wake has the constant delay of the reference, which no such file states.
+    """
     folder = study.path.parent
     paths = sorted(folder.glob(WITHOUT_DECK))
-    if case.parked or not paths:
+    if not paths:
         return
+    (operating,) = (other for other in study.cases if other.parked is None)
     output = folder / "blind_linearisation"
     command = [sys.executable, "-m", "fowtio", "linearise", f"{FOLDER / folder.name / MAIN}"]
-    options = ["--wind-speeds", f"{case.wind_speed:g}", "--set", f"PLexp={case.shear:g}"]
+    options = ["--wind-speeds", f"{operating.wind_speed:g}", "--set", f"PLexp={operating.shear:g}"]
     subprocess.run([*command, *options, "-o", f"{output}", "--quiet"], check=True)
     files = tuple(sorted(output.glob("U*/main.*.lin")))
-    entry = LinearisationEntry(wind_speed=case.wind_speed, files=files)
+    entry = LinearisationEntry(wind_speed=operating.wind_speed, files=files)
+    inflow_time = read_input(read_input(folder / MAIN).file("AeroFile")).number("tau1_const")
     for path in paths:
         original = fowtio.load(FOLDER / folder.name / path.name)
-        yield replace(original, linearisations=(entry,), cases=(case,))
+        with_delay = replace(original.options, inflow_time=inflow_time)
+        yield replace(original, linearisations=(entry,), cases=(case,), options=with_delay)
 
 
 def store(part: str, scores: dict[str, pd.DataFrame]) -> None:
