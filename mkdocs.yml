@@ -108,7 +108,8 @@ nav:
       - Equations of the model: theory/theory.md
       - Aeroelastic turbine: theory/turbine.md
       - Closed-loop operation: theory/operation.md
-      - Turbines without blade data: theory/linear_turbine.md
+      - The generic rotor: theory/generic_rotor.md
+      - Turbines with constant matrices: theory/linear_turbine.md
       - Elastic hull: theory/hull_frame.md
       - Hydrodynamic coefficients: theory/coefficients.md
       - Coefficient database: theory/database.md
@@ -121,6 +122,7 @@ nav:
       - Scorecard: validation/validation.md
       - Hydrodynamics, moorings and hull: validation/floater_validation.md
       - Turbine, controller and events: validation/turbine_validation.md
+      - Turbines from linearisation files: validation/linearisations.md
       - The FMU: validation/export_validation.md
       - One input at a time: validation/differential.md
       - Error rates of the validation: validation/error_rates.md

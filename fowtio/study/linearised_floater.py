@@ -74,7 +74,7 @@ def _values(
     study: Study, files: Sequence[LinFiles], row: LinFiles, has_volume: bool, adjusts_mass: bool
 ) -> tuple[dict[str, Sourced], list[str]]:
     """Return the results of `linearised_floater` from the files `row`, or raise ValueError."""
-    values = {}
+    values: dict[str, Sourced] = {}
     modules = study_modules(study)
     if not has_volume:  # a first guess, which the balance corrects
         platform = modules.elastodyn.structure.platform.mass if modules.elastodyn else 0.0

@@ -348,6 +348,9 @@ SHORT_FORMS = [
         writes=["tests/model/turbine/unsteady_aerofoils.csv"],
         openfast=True,
     ),
+    ShortForm("turbine_models shares spar_5mw", "operation matrices #"),
+    ShortForm("turbine_models storms spar_5mw", "8 # # #", {"YAW_ERRORS": [8]}),
+    ShortForm("turbine_models modes spar_5mw", "tower_ss1 NcIMUTAys # %", {"MODES": ["tower_ss1"]}),
     ShortForm("wind_grid semi_5mw/high", "semi_5mw/high, # points # # # # # # # #", {"FINE": 21}),
     ShortForm(
         f"bench_fmu {OC4}/oc4_rigid_tower.fowt white_noise --openfast 15",

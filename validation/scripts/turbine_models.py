@@ -49,7 +49,7 @@ def errors(found: pd.DataFrame, expected: pd.DataFrame) -> pd.DataFrame:
 
 
 def without_aerodyn(floater: str, folder: Path) -> fowtio.Study:
-    """Return a floater's study with the single files of its deck, but not AeroDyn's or ServoDyn's."""
+    """Return a floater's study with single files, but without AeroDyn's and ServoDyn's."""
     study = fowtio.load(FOLDER / floater / "study.fowt")
     deck = read_deck(study.deck)
     entries = []
@@ -78,12 +78,11 @@ def models(floaters: list[str]) -> Iterator[tuple[str, fowtio.Model, dict[str, f
     with TemporaryDirectory() as folder:
         for floater in floaters:
             study = without_aerodyn(floater, Path(folder))
+            with_matrices = replace(study.options, turbine_model="matrices")
             studies = {
                 "generic rotor, from .lin files and table": study,
                 "generic rotor, from the table alone": replace(study, linearisations=()),
-                "matrices": replace(
-                    study, options=replace(study.options, turbine_model="matrices")
-                ),
+                "matrices": replace(study, options=with_matrices),
             }
             deck = fowtio.build(FOLDER / floater / "study.fowt")
             yield floater, deck, {name: fowtio.build(study) for name, study in studies.items()}

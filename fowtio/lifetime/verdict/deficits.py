@@ -155,6 +155,14 @@ DEFICITS = (
         is_simulated=True,
     ),
     Deficit(
+        name="generic rotor in a storm",
+        codes=("generic_rotor",),
+        remedy="an AeroFile",
+        in_extreme=_always,
+        in_damage=_always,
+        size="At large yaw errors, single loads can be less than half of those of the true blades.",
+    ),
+    Deficit(
         name="a line is pulled taut",
         codes=("taut_line",),
         in_extreme=_is_line,

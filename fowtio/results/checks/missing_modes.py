@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING
+from fowtio.alerts import INFO
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import turbine_modes, turbine_table
@@ -36,23 +36,29 @@ class _Mode(NamedTuple):
     name: str
     matters: Callable[[LoadCase], bool]
     channels: tuple[str, ...]
-    size: str  # the largest change of their DELs
+    effect: float  # the largest relative change of their DELs
 
 
-# The DELs that change by more than 10 % if one mode is locked, in the scorecard's spar_5mw and
-# semi_15mw (docs/validation/linearisations.md). The other modes change none by as much.
+# The main DELs that change if one mode is locked, in four floaters of the scorecard
+# (docs/validation/linearisations.md). The other modes change none by more than 10 %.
 _MODES = {
-    "tower_fa1": _Mode("first fore-aft mode", _always, ("TwrBsMyt", "NcIMUTAxs"), "half"),
-    "tower_ss1": _Mode("first side-side mode", _loaded_sideways, ("TwrBsMxt", "NcIMUTAys"), "half"),
-    "tower_fa2": _Mode("second fore-aft mode", _in_turbulence, ("NcIMUTAxs",), "a fifth"),
+    "tower_fa1": _Mode("the tower's first fore-aft mode", _always, ("TwrBsMyt", "NcIMUTAxs"), 0.9),
+    "tower_ss1": _Mode(
+        "the tower's first side-side mode", _loaded_sideways, ("TwrBsMxt", "NcIMUTAys"), 0.7
+    ),
+    "tower_fa2": _Mode(
+        "the tower's second fore-aft mode", _in_turbulence, ("NcIMUTAxs", "YawBrMyp"), 0.2
+    ),
     "flap1_collective": _Mode(
-        "first flapwise mode",
+        "the blades' first flapwise mode",
         _in_turbulence,
         ("RootMyb1", "YawBrMxp", "YawBrMyp", "YawBrMzp", "TwrBsMxt"),
-        "half",
+        0.5,
     ),
-    "edge1_collective": _Mode("edgewise mode", _in_turbulence, ("RootMxb1",), "a fifth"),
-    "nacelle_yaw": _Mode("yaw mode", _in_turbulence, ("NcIMUTAys", "TwrBsMxt"), "half"),
+    "edge1_collective": _Mode(
+        "the blades' edgewise mode", _in_turbulence, ("RootMxb1", "YawBrMyp"), 0.4
+    ),
+    "nacelle_yaw": _Mode("the nacelle's yaw mode", _in_turbulence, ("NcIMUTAys", "TwrBsMxt"), 0.6),
 }
 
 
@@ -76,10 +82,10 @@ def _missing_modes(model: Model, case: LoadCase) -> Iterator[Finding]:
         if dof not in lacking:
             continue
         flag = (STRUCTURE_FLAGS | ROTOR_FLAGS)[dof]
-        cause = f"the turbine lacks its {mode.name}, which {flag} in {elastodyn.path.name} asks for"
+        cause = f"the model lacks {mode.name}, although {flag} is True in {elastodyn.path.name}"
         if not mode.matters(case):
             yield INFO, f"With little effect in these conditions, {cause}.", ""
             continue
-        loads = ", ".join(f"{channel_label(name).lower()} ({name})" for name in mode.channels)
-        text = f"The fatigue loads can be wrong by {mode.size} for {loads}, because {cause}."
-        yield Inaccuracy(WARNING, text, remedy, mode.channels)
+        loads = "; ".join(f"{channel_label(name).lower()} ({name})" for name in mode.channels)
+        text = f"Fatigue loads can be wrong by {100 * mode.effect:.0f} %, because {cause}."
+        yield Inaccuracy(mode.effect, f"{text} This concerns: {loads}.", remedy, mode.channels)

@@ -84,7 +84,7 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "no_blade_data",
-    "Use the blade model (TurbineModel blades), which needs ElastoDyn's file as EDFile or in a Deck.",
+    "Use the blade model (TurbineModel blades), which needs EDFile or a Deck.",
 )
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report the channels whose variation is underestimated without blade elements."""
@@ -107,9 +107,9 @@ def _generic_rotor_in_storm(model: Model, point: OperatingPoint) -> Iterator[Fin
     is_generic = model.aerodynamics is not None and model.aerodynamics.is_generic
     if is_generic and point.system.linear_turbine.stalls:
         text = (
-            "The wind loads of the parked or idling turbine are uncertain: its motions and loads"
-            " can be 20 % too low or 40 % too high. The generic rotor is fitted to the operating"
-            " turbine, which tells little about the inner blade, stall and the drag of the tower."
+            "Single motions and loads of the parked or idling turbine can be wrong by 40 %, and by"
+            " a factor of two or more if the yaw error exceeds 10°. The generic rotor is fitted to"
+            " the operating turbine, which tells little about stall and the drag of the tower."
         )
         yield Inaccuracy(WARNING, text, channels=design_channels(point.outputs.names))
 

@@ -19,7 +19,7 @@ _USUAL_DERIVATIVE_ERROR = 0.05  # that of the true blades against files with fou
 def rotor_fit(model: Model, loads: Sequence[LinearisedLoads], table: RotorTable | None) -> RotorFit:
     """Return the generic rotor with the loads of linearisations and of a table, cached on disk."""
     density = model.air_density
-    performance = table and rotor_performance(table, model.rotor.diameter / 2, density)
+    performance = rotor_performance(table, model.rotor.diameter / 2, density) if table else None
 
     def fit() -> RotorFit:
         log.info("fitting a generic rotor")

@@ -268,7 +268,7 @@ class LinearisedTurbine:
         if below.contents != "system" or acceleration is None or support_force is None:
             return None
         platform, *others = self._parts
-        of_candidate = Below("system", platform.mass, sum(part.mass for part in others))
+        of_candidate = Below("system", platform.mass, np.sum([p.mass for p in others], axis=0))
         candidate = replace(expected, support_mass=of_candidate.mass(derivatives.point[:6]))
         whole_mass = separated.mass[:6, :6] + separated.support_mass
         excess_mass = _relative_size(separated.support_mass - candidate.support_mass, whole_mass)
@@ -319,8 +319,8 @@ class LinearisedTurbine:
         """
         derivatives = self._derivatives
         generator_torque = derivatives.input_point(TORQUE)
-        is_known = generator_torque is not None and derivatives.mean_acceleration is not None
-        if GENERATOR not in derivatives.dofs or not is_known:
+        is_free = GENERATOR in derivatives.dofs
+        if not is_free or generator_torque is None or derivatives.mean_acceleration is None:
             return None
         excess = self._steady_loads.force[derivatives.dofs.index(GENERATOR)] / self._torque_scale
         return self._known.structure.drivetrain.torque_ratio * generator_torque + excess

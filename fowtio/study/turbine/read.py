@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -48,7 +48,7 @@ from fowtio.study.turbine.lin_deck import (
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside, substructure_notes
 from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
-from model.turbine.aero.performance import spinning_inertia
+from model.turbine.aero.performance import RotorTable, spinning_inertia
 from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.linearisation.generic_rotor import LinearisedLoads
@@ -78,6 +78,14 @@ class _Linearised(NamedTuple):
     problems: dict[LinFiles, str]  # why the other files give no turbine
 
 
+class _Control(NamedTuple):
+    """What sets rotor speed and blade pitch; without a controller, the linearisations do."""
+
+    controller: RotorController | RotorSchedule | None
+    table: RotorTable | None  # of the rotor's performance
+    closed_loop: bool
+
+
 def with_turbine(
     model: Model, study: Study, modules: Modules, known: KnownTurbine, files: Sequence[LinFiles]
 ) -> StudyTurbine:
@@ -88,101 +96,193 @@ def with_turbine(
     the matrices of the files. A controller can close the loop with both.
     """
     deck = modules if isinstance(modules, Deck) else None
-    if study.rotor and study.rotor.path and model.equivalent_structure:
-        raise ModelError(f"{study.path}: RotorTable needs the structure; {NAME_ELASTODYN}")
     model, notes = with_blade_data(model, study, deck, known)
-    can_fit = not model.equivalent_structure and any(row.gives_rotor_loads for row in files)
-    has_blades = can_fit or model.aerodynamics is not None
-    controller, table_path = _controller(study, deck, modules.servodyn, has_blades)
-    closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
-    table = read_rotor_table(table_path) if table_path else None
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
-    any_table = table or model.thrust_table
-    reason = why_matrices(
-        model,
-        study,
-        deck,
-        files,
-        has_control=controller is not None,
-        has_table=any_table is not None,
-    )
+    control = _control(model, study, modules, files)
+    has_control = control.controller is not None
+    has_table = (control.table or model.thrust_table) is not None
+    reason = why_matrices(model, study, deck, files, has_control=has_control, has_table=has_table)
     by_blades = not reason
 
     # Even if the blade model replaces the matrices, the files give parts of the turbine.
-    in_wind = [row for row in files if row.entry.wind_speed > 0]
-    replaced = in_wind if by_blades else []
-    linearised = _linearised(model, study, deck, known, files, closed_loop, replaced)
-    model, contributions, part_notes = _with_linearised_parts(model, study, linearised.points)
-    notes += part_notes
-    if closed_loop and model.equivalent_structure:
-        model = replace(model, drivetrain=_drivetrain(study, linearised.rotors))
-
-    # Without blade data, a generic rotor gives the wind loads, at least those of a parked turbine.
-    pitches = {row: row.blade_pitch(np.nan) for row in in_wind}
-    lacks_blades = model.aerodynamics is None and not model.equivalent_structure
-    if lacks_blades and (linearised.loads or any_table):
-        fit = rotor_fit(model, list(linearised.loads.values()), any_table)
-        model = replace(model, aerodynamics=fit.aerodynamics)
-        pitches |= dict(zip(linearised.loads, fit.pitches.tolist(), strict=True))
-        if linearised.loads:
-            contributions.append("the loads to which the generic rotor is fitted")
-        notes += [*fit_alerts(fit, any_table), *linearised.load_alerts]
-    if by_blades and (model.aerodynamics is None or _lacks_pitch(controller, pitches)):
-        _raise_problems(study, linearised.problems)
-    model = with_tower_drag(model, study, deck)
-    if deck is None and model.aerodynamics is not None:
-        model, wind_notes = with_mean_wind(model, study, files)
-        notes += wind_notes
-
-    # The remaining files are a table of matrices. In closed loop, those in wind are a table apart.
+    replaced = [row for row in files if by_blades and row.entry.wind_speed > 0]
+    linearised = _linearised(model, study, deck, known, files, control.closed_loop, replaced)
+    assembly = _Assembly(study, modules, files, control, linearised, by_blades, notes)
+    model = assembly.with_linearised_parts(model)
+    model = assembly.with_wind_loads(model)
     model = replace(model, dofs=study_dofs(model, study, deck, known, files, by_blades))
-    own = {row: point for row, point in linearised.points.items() if row not in replaced}
-    if by_blades:
-        own = {row: point for row, point in own.items() if has_modes(point, model)}
-        notes += _notes_on_replaced(linearised, [row for row in files if row not in own])
-    open_loop = [point for row, point in own.items() if not (closed_loop and row in in_wind)]
-    turbines: tuple[TurbineModel, ...] = _tabulated(model, study, open_loop)
-    contributions = [*_matrices_at(own), *contributions]
+    model = assembly.with_turbine_models(model)
+    origin = turbine_origin(model, study, reason, assembly.contributions)
+    return StudyTurbine(model, origin, assembly.notes)
 
-    if controller is not None:
+
+@dataclass(eq=False)
+class _Assembly:
+    """The steps from the files that have been read to the turbine of a model.
+
+    Attributes
+    ----------
+    by_blades : bool
+        Whether the operating turbine is the blade model.
+    notes, contributions : list
+        The steps add their notes, and a phrase for each thing that they take from the .lin files.
+    pitches : dict
+        The blade pitch of each linearisation in wind [rad]; NaN while it is unknown.
+    """
+
+    study: Study
+    modules: Modules
+    files: Sequence[LinFiles]
+    control: _Control
+    linearised: _Linearised
+    by_blades: bool
+    notes: list[str | Alert]
+    contributions: list[str] = field(default_factory=list)
+    pitches: dict[LinFiles, float] = field(init=False)
+
+    def __post_init__(self) -> None:
+        in_wind = (row for row in self.files if row.entry.wind_speed > 0)
+        self.pitches = {row: row.blade_pitch(np.nan) for row in in_wind}
+
+    @property
+    def _deck(self) -> Deck | None:
+        return self.modules if isinstance(self.modules, Deck) else None
+
+    def with_linearised_parts(self, model: Model) -> Model:
+        """Return the model with the hull modes, yaw bearing and drivetrain that only files give."""
+        points = self.linearised.points.values()
+        if model.hull is None and self.study.options.hull_modes != 0:
+            modes = next((point.base_modes for point in points if point.base_modes), None)
+            model = replace(model, base_modes=modes)
+            self.notes += substructure_notes(self.files, modes)
+            if modes is not None:
+                self.contributions.append("the modes of the hull")
+
+        yawing = next((point for point in points if "nacelle_yaw" in point.matrices.dofs), None)
+        if yawing is not None and not model.yaw_bearing.stiffness:
+            bearing = yaw_bearing_of(yawing.matrices, has_platform_yaw="yaw" not in yawing.locked)
+            damping = model.yaw_bearing.damping or bearing.damping
+            model = replace(model, yaw_bearing=replace(bearing, damping=damping))
+            self.contributions.append(f"the yaw spring of {bearing.stiffness:.3g} N m/rad")
+
+        if self.control.closed_loop and model.equivalent_structure:
+            model = replace(model, drivetrain=_drivetrain(self.study, self.linearised.rotors))
+        return model
+
+    def with_wind_loads(self, model: Model) -> Model:
+        """Return the model with its tower drag and mean wind, and if need be with a generic rotor.
+
+        Beside the matrices of the files, that rotor gives the wind loads of the parked turbine.
+        """
+        loads, table = self.linearised.loads, self.control.table or model.thrust_table
+        if model.aerodynamics is None and not model.equivalent_structure and (loads or table):
+            fit = rotor_fit(model, list(loads.values()), table)
+            model = replace(model, aerodynamics=fit.aerodynamics)
+            self.pitches |= dict(zip(loads, fit.pitches.tolist(), strict=True))
+            self.notes += [*fit_alerts(fit, table), *self.linearised.load_alerts]
+            if loads:
+                self.contributions.append("the loads to which the generic rotor is fitted")
+
+        # The blade model can do without a faulty linearisation, unless it has no other source.
+        lacks_pitch = self.control.controller is None and np.isnan([*self.pitches.values()]).any()
+        if self.by_blades and (model.aerodynamics is None or lacks_pitch):
+            _raise_problems(self.study, self.linearised.problems)
+
+        model = with_tower_drag(model, self.study, self._deck)
+        if self._deck is None and model.aerodynamics is not None:
+            model, notes = with_mean_wind(model, self.study, self.files)
+            self.notes += notes
+        return model
+
+    def with_turbine_models(self, model: Model) -> Model:
+        """Return the model with its `turbines` and its controller."""
+        study, points = self.study, self.linearised.points
+        used = self._used_matrices(model)
+        in_wind = [point for row, point in used.items() if row.entry.wind_speed > 0]
+        # A closed loop has a table of its own for the matrices in wind.
+        of_loop = in_wind if self.control.closed_loop else []
+        open_loop = [point for point in used.values() if point not in of_loop]
+        turbines: tuple[TurbineModel, ...] = _tabulated(model, study, open_loop)
+
+        is_checked = self.by_blades and bool(self.pitches) and not _is_generic(model)
+        if self.control.controller is not None:
+            model = self._with_controlled_turbine(model, self.control.controller, of_loop)
+            turbines += model.turbines
+            if is_checked:  # a held turbine makes this check at each wind speed
+                self.notes += blade_data_alerts(model, study, self.pitches, points)
+        elif self.by_blades and self.pitches:
+            turbines += (held_turbine(study, self._deck, self.pitches, points),)
+            self.contributions.append("rotor speed and blade pitch")
+        elif self._deck is not None and self._deck.aerodynamics and not turbines:
+            self.notes.append(why_no_operation(self._deck))
+        if is_checked:
+            self.contributions.append("a check of the mean wind load")
+        return replace(model, turbines=turbines)
+
+    def _used_matrices(self, model: Model) -> dict[LinFiles, TurbinePoint]:
+        """Return the linearised turbines that the analysis uses.
+
+        Beside the blade model, these are the ones in calm air that lack none of its modes.
+        """
+        points = self.linearised.points
+        used = {
+            row: point
+            for row, point in points.items()
+            if not self.by_blades or (row.entry.wind_speed == 0 and has_modes(point, model))
+        }
+        if used:
+            speeds = ", ".join(f"{row.entry.wind_speed:g}" for row in used)
+            self.contributions.insert(0, f"the turbine's matrices at {speeds} m/s")
+
+        # The notes of the others would be lost, but only their alerts concern the blade model.
+        for row in (row for row in points if row not in used):
+            self.notes += [note for note in points[row].notes if isinstance(note, Alert)]
+        self.notes += [
+            f"the blade model is neither fitted to {row.name} nor checked against it: {problem}"
+            for row, problem in self.linearised.problems.items()
+        ]
+        return used
+
+    def _with_controlled_turbine(
+        self,
+        model: Model,
+        controller: RotorController | RotorSchedule,
+        in_wind: Sequence[TurbinePoint],
+    ) -> Model:
+        """Return the model with a controlled turbine alone, which has any matrices `in_wind`."""
+        study = self.study
         # A RotorTable replaces AeroDyn's blades unless the study asks for these.
-        prefers_blades = by_blades and (_is_generic(model) or study.options.turbine_model == BLADES)
-        uses_table = study.rotor is not None and not closed_loop and not prefers_blades
-        controlled = ControlledTurbine(
-            table=table,
+        wants_blades = _is_generic(model) or study.options.turbine_model == BLADES
+        is_scheduled = study.rotor is not None and not self.control.closed_loop
+        uses_table = is_scheduled and not (self.by_blades and wants_blades)
+        turbine = ControlledTurbine(
+            table=self.control.table,
             loads="table" if uses_table else study.options.rotor_loads,
-            blade_elements=by_blades,
-            inflow=dynamic_inflow(study, deck),
-            control_step=_control_step(deck, modules.servodyn),
+            blade_elements=self.by_blades,
+            inflow=dynamic_inflow(study, self._deck),
+            control_step=_control_step(self._deck, self.modules.servodyn),
         )
-        if closed_loop and not by_blades:
-            in_wind_points = [own[row] for row in in_wind]
-            controlled = _with_matrices(model, controlled, in_wind_points, linearised.rotors)
-        model, control_notes = _with_control(model, study, modules, controlled, controller, in_wind)
-        notes += [*control_notes, *_inertia_alerts(model, linearised.rotors)]
-        turbines += model.turbines
-        if replaced and not _is_generic(model):
-            notes += blade_data_alerts(model, study, pitches, linearised.points)
-    elif replaced:
-        turbines += (held_turbine(study, deck, pitches, linearised.points),)
-        contributions.append("rotor speed and blade pitch")
-    elif deck is not None and deck.aerodynamics and not turbines:
-        notes.append(why_no_operation(deck))
-    if replaced and not _is_generic(model):
-        contributions.append("a check of the mean wind load")
+        if in_wind:
+            turbine = _with_matrices(model, turbine, in_wind, self.linearised.rotors)
 
-    model = replace(model, turbines=turbines)
-    return StudyTurbine(model, turbine_origin(model, study, reason, contributions), notes)
+        if isinstance(controller, RotorSchedule):
+            model, controller, notes = _scheduled(model, study, self.modules, turbine, controller)
+            self.notes += notes
+        if isinstance(controller, RotorController):
+            controller, notes = _with_actuator(controller, list(self.pitches))
+            self.notes += notes
+            if notes:
+                self.contributions.append("the pitch actuator")
+        if study.parts.controller and turbine.table:
+            source = turbine.table.source
+            self.notes.append(f"the rotor performance table of the controller is {source}")
+        self.notes += _inertia_alerts(model, self.linearised.rotors)
+        return replace(model, turbines=(turbine,), controller=controller)
 
 
 def _is_generic(model: Model) -> bool:
     return model.aerodynamics is not None and model.aerodynamics.is_generic
-
-
-def _lacks_pitch(controller: object, pitches: Mapping[LinFiles, float]) -> bool:
-    """Return whether neither a controller nor the files nor the fit give a blade pitch."""
-    return controller is None and bool(np.isnan(list(pitches.values())).any())
 
 
 def _raise_problems(study: Study, problems: Mapping[LinFiles, str]) -> None:
@@ -193,57 +293,16 @@ def _raise_problems(study: Study, problems: Mapping[LinFiles, str]) -> None:
         )
 
 
-def _matrices_at(files: Collection[LinFiles]) -> list[str]:
-    """Return a phrase on the wind speeds whose matrices are used; none without any."""
-    speeds = ", ".join(f"{row.entry.wind_speed:g}" for row in files)
-    return [f"the turbine's matrices at {speeds} m/s"] if files else []
-
-
-def _with_linearised_parts(
-    model: Model, study: Study, points: Mapping[LinFiles, TurbinePoint]
-) -> tuple[Model, list[str], list[str | Alert]]:
-    """Return a model with the elastic hull and the yaw bearing that only the files give.
-
-    The other results are a phrase for each part that was taken, and notes.
-    """
-    taken, notes = [], list[str | Alert]()
-    if model.hull is None and study.options.hull_modes != 0:
-        modes = next((point.base_modes for point in points.values() if point.base_modes), None)
-        model = replace(model, base_modes=modes)
-        notes += substructure_notes(list(points), modes)
-        taken += ["the modes of the hull"] if modes else []
-
-    yawing = (point for point in points.values() if "nacelle_yaw" in point.matrices.dofs)
-    if not model.yaw_bearing.stiffness and (point := next(yawing, None)):
-        bearing = yaw_bearing_of(point.matrices, has_platform_yaw="yaw" not in point.locked)
-        damping = model.yaw_bearing.damping or bearing.damping
-        model = replace(model, yaw_bearing=replace(bearing, damping=damping))
-        taken.append(f"the yaw spring of {bearing.stiffness:.3g} N m/rad")
-    return model, taken, notes
-
-
-def _notes_on_replaced(linearised: _Linearised, files: Sequence[LinFiles]) -> list[str | Alert]:
-    """Return the alerts on files that the blade model replaces, and why some tell it nothing."""
-    notes: list[str | Alert] = [
-        f"the blade model is neither fitted to {row.name} nor checked against it: {problem}"
-        for row, problem in linearised.problems.items()
-    ]
-    points = (linearised.points[row] for row in files if row in linearised.points)
-    return notes + [note for point in points for note in point.notes if isinstance(note, Alert)]
-
-
 def _with_matrices(
     model: Model,
     controlled: ControlledTurbine,
     points: Sequence[TurbinePoint],
     rotors: Sequence[FreeRotor],
 ) -> ControlledTurbine:
-    """Return the turbine of a closed loop with the linearisations in wind, if any.
+    """Return the turbine of a closed loop with the linearisations in wind.
 
     The rotor is fitted to their thrust and torque, and the turbine has their other loads.
     """
-    if not rotors:
-        return controlled
     torque_ratio = model.drivetrain.torque_ratio
     remainders = [
         replace(point, matrices=rotor.remainder(torque_ratio))
@@ -254,26 +313,6 @@ def _with_matrices(
         linearised=tuple(rotor.derivatives(torque_ratio) for rotor in rotors),
         remainder=TabulatedTurbine.of(model, remainders),
     )
-
-
-def _with_control(
-    model: Model,
-    study: Study,
-    modules: Modules,
-    controlled: ControlledTurbine,
-    controller: RotorController | RotorSchedule,
-    files: Sequence[LinFiles],
-) -> tuple[Model, list[str]]:
-    """Return a model with a controlled turbine and its controller or schedule, and notes."""
-    notes = []
-    if isinstance(controller, RotorSchedule):
-        model, controller, notes = _scheduled(model, study, modules, controlled, controller)
-    if isinstance(controller, RotorController):
-        controller, actuator_notes = _with_actuator(controller, files)
-        notes += actuator_notes
-    if study.parts.controller and controlled.table:
-        notes.append(f"the rotor performance table of the controller is {controlled.table.source}")
-    return replace(model, turbines=(controlled,), controller=controller), notes
 
 
 def _scheduled(
@@ -441,6 +480,21 @@ def _control_step(deck: Deck | None, servodyn: ServoDyn | None) -> float:
         return step
     servo = read_input(servodyn.path)
     return servo.number("DLL_DT", 0.0) or servo.positive("DT", step)
+
+
+def _control(model: Model, study: Study, modules: Modules, files: Sequence[LinFiles]) -> _Control:
+    """Return the controller or the schedule of a study, with its rotor table."""
+    if study.rotor and study.rotor.path and model.equivalent_structure:
+        raise ModelError(f"{study.path}: RotorTable needs the structure; {NAME_ELASTODYN}")
+    can_fit = not model.equivalent_structure and any(row.gives_rotor_loads for row in files)
+    has_blades = can_fit or model.aerodynamics is not None
+    deck = modules if isinstance(modules, Deck) else None
+    controller, table_path = _controller(study, deck, modules.servodyn, has_blades)
+    return _Control(
+        controller=controller,
+        table=read_rotor_table(table_path) if table_path else None,
+        closed_loop=isinstance(controller, RotorController) or study.parts.generic_controller,
+    )
 
 
 def _controller(

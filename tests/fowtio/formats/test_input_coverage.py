@@ -114,10 +114,8 @@ def test_modes_that_the_study_locks_are_reported(deck):
     assert not [name for name in switches if name in reported(fst, "info")]
     assert not [entry for entry in fowtio.read_deck(fst).not_modelled if entry.name in switches]
     notes = reported(in_study(fst, dofs=("surge", "pitch", *BLADE_DOFS[:3])), "info")
-    assert [name for name in switches if name in notes] == [
-        "FlapDOF2",
-        "DrTrDOF",
-    ]  # see missing_modes
+    # The alert missing_modes reports the edgewise mode.
+    assert [name for name in switches if name in notes] == ["FlapDOF2", "DrTrDOF"]
 
 
 def test_what_the_structure_cannot_have_gives_a_warning(deck):

@@ -10,8 +10,10 @@ import pytest
 
 import fowtio
 from fowtio.alerts import Alert
+from fowtio.analysis.load_case_points import steady_case
 from fowtio.errors import FowtioError
 from fowtio.formats.deck.coverage.entries import omissions
+from fowtio.formats.openfast.edit import set_values
 from fowtio.resources import case_folder
 from fowtio.study.from_files import write_files_study
 from model.values import differences
@@ -221,3 +223,91 @@ def test_a_moved_blade_is_found_and_a_controller_that_is_off_is_not_used(tmp_pat
     model = fowtio.build(write_files_study(folder, tmp_path)[0])
     assert model.aerodynamics is not None
     assert model.controller is None
+
+
+@pytest.fixture
+def linearised_spar(tmp_path):
+    """A folder with the spar's .lin, MAP++, WAMIT, ElastoDyn and controller files, and no more."""
+    scorecard = SPAR.parent / "scorecard/spar_5mw"
+    folder = folder_of(tmp_path, SPAR, modules=("MAP", "ElastoDyn_Tower", "ElastoDyn_Blade"))
+    shutil.copy(scorecard / "ElastoDyn.dat", folder)
+    for name in ("DISCON.IN", "rotor.txt"):
+        shutil.copy(OC4 / "input" / name, folder)
+    for name in ("U06", "U18"):
+        shutil.copytree(scorecard / "linearisation" / name, folder / name)
+    return folder
+
+
+@pytest.mark.extended
+def test_linearisations_give_what_only_the_deck_states(linearised_spar, tmp_path):
+    path, _ = write_files_study(linearised_spar, tmp_path)
+    model, deck = fowtio.build(path), shared_model(SPAR.parent / "scorecard/spar_5mw/main.fst")
+    assert model.depth == deck.depth
+    assert model.hydro.volume == pytest.approx(deck.hydro.volume, abs=0.3)  # 1 cm of draft
+    # The study has three digits, and the finite steps of the files leave 1 %.
+    assert model.additional.stiffness == pytest.approx(deck.additional.stiffness, rel=0.01)
+    assert model.additional.damping == pytest.approx(deck.additional.damping, rel=0.01)
+
+
+@pytest.mark.extended
+def test_a_floater_without_additional_matrices_gets_none(tmp_path):
+    folder = folder_of(tmp_path, OC4, "linearisation/parked/main.1.lin", modules=["MAP"])
+    model = fowtio.build(write_files_study(folder, tmp_path)[0])
+    assert model.additional is None
+    assert (model.depth, model.hydro.volume) == pytest.approx((200, 13917), abs=0.5)
+
+
+@pytest.mark.extended
+def test_nothing_is_taken_from_linearisations_of_another_platform(linearised_spar, tmp_path):
+    change(linearised_spar / "ElastoDyn.dat", PtfmMass="5e6")
+    text = write_files_study(linearised_spar, tmp_path)[0].read_text()
+    assert re.findall(r"UNKNOWN +(\w+)", text) == ["WtrDpth", "HydroVolume"]
+    assert re.findall(r'"DEFAULT" +(Add[CB]Lin)', text) == ["AddCLin", "AddBLin"]
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("knows_volume", [False, True])
+def test_a_linearisation_with_four_digits_floats_at_its_draft(tmp_path, knows_volume):
+    """The mass matrix then errs by up to 14 t, which would lift OC4 by 4 cm."""
+    folder = folder_of(tmp_path, OC4, modules=["MAP", "HydroDyn"] if knows_volume else ["MAP"])
+    text = (OC4 / "linearisation/parked/main.1.lin").read_text()
+    rounded = re.sub(r"-?\d\.\d{4,}E[-+]\d+", lambda number: f"{float(number[0]):.3E}", text)
+    assert rounded != text
+    (folder / "main.1.lin").write_text(rounded)
+    path, _ = write_files_study(folder, tmp_path)
+    found, expected = (
+        fowtio.analyse(model, [steady_case(0.0)])[0].statistics["PtfmHeave"].mean
+        for model in (fowtio.build(path), shared_model(OC4 / "input/oc4.fst"))
+    )
+    assert found == pytest.approx(expected, abs=0.002)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("written", ["DISCON.IN", r"C:\author\DISCON.IN"])
+def test_the_controller_is_the_one_that_servodyn_names(linearised_spar, tmp_path, written):
+    """A deck for linearisation calls no library, but still names its input file."""
+    servodyn = Path(shutil.copy(OC4 / "input/ServoDyn.dat", linearised_spar))
+    text = set_values(servodyn.read_text("utf-8"), {"PCMode": "0", "VSContrl": "1"})
+    servodyn.write_text(text.replace('"DISCON.IN"', f'"{written}"'), "utf-8")
+    other = re.sub(r"\S+(?= +! PC_RefSpd)", "100.0", (OC4 / "input/DISCON.IN").read_text())
+    (linearised_spar / "A_trial.IN").write_text(other)
+    path, notes = write_files_study(linearised_spar, tmp_path)
+    assert fowtio.load(path).parts.controller.name == "DISCON.IN"
+    assert not [note for note in notes if isinstance(note, Alert)]
+
+
+@pytest.mark.extended
+def test_the_spar_s_folder_is_analysed_validated_and_exported(linearised_spar, tmp_path, cli):
+    """These are the steps of docs/tutorials/without_a_deck.md#start-from-your-own-folder."""
+    study = tmp_path / "study/study.fowt"
+    assert cli("init", study.parent, "--files", linearised_spar).code == 0
+    members = "spar 0 0 -120 0 0 -12 9.4 - 0.6 0 0 False\ntop 0 0 -12 0 0 2 6.5 - 0.6 0 0 False\n"
+    study.write_text(re.sub(r"(?m)^Name +X1.*\n.*\n", rf"\g<0>{members}", study.read_text()))
+    assert cli("run", study, "--no-figures", "-o", tmp_path / "run").code == 0
+    decays = [SPAR / f"reference/decay_{name}.outb" for name in ("heave", "pitch")]
+    checked = cli("validate", study, *decays, "--no-figures", "-o", tmp_path / "validation")
+    assert checked.code == 0, checked.out
+    exported = cli(
+        "fmu", study, "--case", "wind_18", "--wind-speed", "18", "-o", tmp_path / "a.fmu"
+    )
+    assert exported.code == 0, exported.out
