@@ -33,6 +33,7 @@ _CONSEQUENCES = {
     "incomplete_study": "no_load_cases",
     "no_aerodynamics": "no_controller deck_condition",
     "deck_condition": "undamped light_damping large_motion",  # without aerodynamic damping
+    "missing_motions": "undamped light_damping",  # likewise
     "no_controller": "deck_condition",
     "no_moorings": "natural_period published_period offset large_motion",
     "constants": "balance offset",

@@ -371,7 +371,7 @@ def _in_load_case(case: LoadCase) -> Iterator[None]:
     try:
         yield
     except OperatingPointError as error:
-        remedy = "Below cut-in and above cut-out, set Turbine to parked."
+        remedy = "Below cut-in and above cut-out, set Turbine to parked in table LOAD CASES."
         raise ModelError(f"{case_label(case)}: {error}. {remedy}") from None
 
 

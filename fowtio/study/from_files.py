@@ -467,7 +467,7 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
     """Yield a note or a warning on each part that a study of single files lacks."""
     folder, modules = draft.folder, study_modules(draft.study)
     if not modules.has_drag:
-        yield "the platform has no drag yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
+        yield "the platform has no drag yet; give table DRAG MEMBERS or AddBQuad"
     if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
         yield (
             f"{controllers[0]} is not used, because a closed loop needs ElastoDyn's file or"

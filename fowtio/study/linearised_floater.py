@@ -41,8 +41,8 @@ _LEAST_DAMPING = 0.001  # of the critical damping
 _MASS_ROUNDING = 2 * ROUNDING  # of a mass matrix with four digits, less the added mass
 _TENSION = re.compile(r"(?:MAP T\[|MD FAIRTEN)(\d+)", re.IGNORECASE)  # an output in N
 _DRAG_NOTE = (
-    "AddBLin includes the small linear damping that HydroDyn's linearisation makes of drag; when"
-    " you add the drag, replace AddBLin by the values of the deck if you know them"
+    "AddBLin is taken from the .lin files; keep it when you add the hull's drag. If the linearised"
+    " hull had drag, AddBLin is slightly too large, because it includes a linear part of that drag"
 )
 
 
@@ -65,8 +65,8 @@ def linearised_floater(
         if study.parts.hydrodyn:
             return {}, []
         return {}, [
-            f"AddCLin and AddBLin are not taken from {calmest.name}; give them if the platform has"
-            f" any. The reason is: {error}"
+            f"water depth, displaced volume, AddCLin and AddBLin are not taken from {calmest.name};"
+            f" give AddCLin and AddBLin if the platform has any. The reason is: {error}"
         ]
 
 

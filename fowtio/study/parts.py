@@ -167,7 +167,10 @@ class Parts:
     density: float | None = entry("WtrDens", _DENSITY, "water density", None)
     gravity: float | None = entry("Gravity", _GRAVITY, "gravitational acceleration", None)
     air_density: float | None = entry(
-        "AirDens", _DENSITY, "air density without a deck, unless AeroFile states it", None
+        "AirDens",
+        _DENSITY,
+        "air density without a deck or AeroFile; the .lin files must have the same",
+        None,
     )
     hydrodyn: Path | None = entry(
         "HydroDynFile", FILE, "HydroDyn file, or platform file of FAST v7, without a deck", None

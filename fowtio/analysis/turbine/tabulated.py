@@ -25,6 +25,8 @@ from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
 from model.values import differences
 
+_MISSING_MOTION_EFFECT = 0.9  # turbulence causes nearly all of the roll and yaw in head seas
+
 _POSITIONS = ("accelerometer", "reference_point")
 # Data that enter the matrices linearly and leave the aerodynamic terms unchanged
 _ADJUSTABLE = (
@@ -153,27 +155,32 @@ class TabulatedTurbine:
         )
 
         # The user is told which of the wanted DOFs the linearisation did not have.
-        missing = ", ".join(dof for dof in wanted_dofs if dof in (*point.locked, *added_dofs))
+        missing = [dof for dof in wanted_dofs if dof in (*point.locked, *added_dofs)]
         if model.equivalent_structure and set(added_dofs) & set(TOWER_MODES):
             raise ModelError(
-                f"{point.matrices.source} lacks {missing}; remove the tower modes among these from"
-                f" DOFs, or {NAME_ELASTODYN}"
+                f"{point.matrices.source} lacks {', '.join(missing)}; remove the tower modes among"
+                f" these from DOFs, or {NAME_ELASTODYN}"
             )
         if missing:
             notes = (*notes, _missing_motions(point.matrices, missing))
         return replace(point, matrices=turbine, notes=notes)
 
 
-def _missing_motions(turbine: TurbineMatrices, names: str) -> str | Alert:
+def _missing_motions(turbine: TurbineMatrices, dofs: Sequence[str]) -> str | Alert:
     """Return a note on the motions that were not linearised; in wind it is a warning."""
+    names = ", ".join(dofs)
     text = f"{turbine.source}: the files lack {names}, which are taken from the structure"
     if turbine.wind_speed == 0:
         return text
+    motions = tuple(f"Ptfm{dof.capitalize()}" for dof in dofs if dof in PLATFORM_DOFS)
     return Alert(
         severity=WARNING,
         code="missing_motions",
-        message=f"{text} without aerodynamic damping or loads. Their responses are unreliable.",
-        remedy="Linearise with these degrees of freedom, or leave them out of DOFs.",
+        message=f"{text} without aerodynamic damping or loads. Their responses can be wrong by a"
+        " factor of ten or more.",
+        remedy="Linearise with these degrees of freedom, or set TurbineModel to blades.",
+        effect=_MISSING_MOTION_EFFECT if motions else None,
+        channels=motions,
     )
 
 

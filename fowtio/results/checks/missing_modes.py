@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import INFO
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.selection import turbine_modes, turbine_table
+from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_modes, turbine_table
 from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS, STRUCTURE_FLAGS
 from fowtio.report.quantities import channel_label
 from fowtio.results.checks.registry import Finding, Inaccuracy, check
@@ -69,14 +69,15 @@ def _missing_modes(model: Model, case: LoadCase) -> Iterator[Finding]:
     The coverage of the inputs reports the modes for which the files have no data.
     """
     source = source_of(model)
-    elastodyn = source.modules.elastodyn if source and source.modules else None
-    if elastodyn is None:
+    if source is None or source.modules is None or source.modules.elastodyn is None:
         return
+    elastodyn = source.modules.elastodyn
     wanted = {*elastodyn.dofs, *(set(elastodyn.rotor_dofs) & set(model.structure.rotor_dofs))}
     lacking = wanted - turbine_modes(model, case.operation)
     remedy = "Add the mode to DOFs, or remove that line."
-    if turbine_table(model, case.operation):
-        remedy = "Linearise with this mode, or use the blade model (TurbineModel blades)."
+    if source.study.dofs is None or turbine_table(model, case.operation):
+        remedy = "Linearise with this mode, or set TurbineModel to blades."
+    has_root_moments = is_aeroelastic(model, case.operation)
 
     for dof, mode in _MODES.items():
         if dof not in lacking:
@@ -86,6 +87,7 @@ def _missing_modes(model: Model, case: LoadCase) -> Iterator[Finding]:
         if not mode.matters(case):
             yield INFO, f"With little effect in these conditions, {cause}.", ""
             continue
-        loads = "; ".join(f"{channel_label(name).lower()} ({name})" for name in mode.channels)
+        channels = tuple(c for c in mode.channels if has_root_moments or not c.startswith("Root"))
+        loads = "; ".join(f"{channel_label(name).lower()} ({name})" for name in channels)
         text = f"Fatigue loads can be wrong by {100 * mode.effect:.0f} %, because {cause}."
-        yield Inaccuracy(mode.effect, f"{text} This concerns: {loads}.", remedy, mode.channels)
+        yield Inaccuracy(mode.effect, f"{text} This concerns: {loads}.", remedy, channels)

@@ -32,6 +32,7 @@ _STALLED = 0.05  # of the time; this limit was chosen from the scorecard
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
 _DESIGN_PEAKS = (*_TOWER_MOMENTS, "YawBrMxp", "YawBrMyp", "NcIMUTAxs", "NcIMUTAys")
 _LARGE_CORRECTION = 0.15  # of a peak; about twice the scatter of the maxima of single hours
+_HIGH_WIND = 20.0  # m/s; the drag of the tower is then about a tenth of the thrust or more
 _SHAKEN = ("RootMxb1", "YawBrMxp", "YawBrMyp", "YawBrMzp", "NcIMUTAxs", "NcIMUTAys")
 
 
@@ -81,11 +82,7 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield INFO, f"{held}.", ""  # needs no remedy
 
 
-@check(
-    "point",
-    "no_blade_data",
-    "Use the blade model (TurbineModel blades), which needs EDFile or a Deck.",
-)
+@check("point", "no_blade_data", "Set TurbineModel to blades, which needs EDFile or a Deck.")
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report the channels whose variation is underestimated without blade elements."""
     if channels := underestimated_channels(model, point.operation):
@@ -112,6 +109,25 @@ def _generic_rotor_in_storm(model: Model, point: OperatingPoint) -> Iterator[Fin
             " the operating turbine, which tells little about stall and the drag of the tower."
         )
         yield Inaccuracy(WARNING, text, channels=design_channels(point.outputs.names))
+
+
+@check("point", "rotor_fit", "Add a linearisation near this wind speed, or name the AeroFile.")
+def _fitted_at_lower_wind(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report a generic rotor that operates in high wind, but was fitted in low wind only.
+
+    The drag of the tower is then poorly known, and is a large part of the mean load.
+    """
+    source, wind_speed = source_of(model), point.operation.wind_speed
+    is_generic = model.aerodynamics is not None and model.aerodynamics.is_generic
+    if source is None or not is_generic or point.system.linear_turbine.stalls:
+        return
+    highest = max((entry.wind_speed for entry in source.study.linearisations), default=0.0)
+    if wind_speed >= _HIGH_WIND and 0 < highest < wind_speed / 2:
+        text = (
+            "The mean offset, heel and tower moment can be wrong by 15 %, because the"
+            f" linearisations up to {highest:g} m/s tell little about the drag of the tower."
+        )
+        yield Inaccuracy(WARNING, text, channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"))
 
 
 def _acting_controller(model: Model, point: OperatingPoint) -> str:

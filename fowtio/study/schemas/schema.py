@@ -420,7 +420,7 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
                 contents.problem(item.key, words, line)
         elif named and value_name.lower() in _RETIRED:
             log.warning(f"{contents.path}, line {line}: {value_name} is no longer used; delete it.")
-        elif named and not ended:
+        elif named and not ended and cells[0].lower() not in items:  # else its name comes first
             _unknown(schema, contents, value_name, line)
         elif cells:
             _unreadable(items, contents, text, line, ended)

@@ -93,16 +93,17 @@ def generic_aerodynamics(
 ) -> Aerodynamics:
     """Return blades of a `Shape` for a turbine, with AeroDyn's default wake and aerofoil lags.
 
-    The `generic_tower` disturbs the wind at the blades, and has the drag coefficient `tower_drag`.
+    The `generic_tower` has the drag coefficient `tower_drag`. It disturbs the wind at the blades,
+    and shades a downwind rotor with the usual drag, even if its own loads are omitted.
     """
     blade = _generic_blade(structure, shape)
-    tower = generic_tower(structure.tower, tower_drag)
+    is_downwind = bool(structure.rotor.apex[0] > 0)
     return Aerodynamics(
         blade=blade,
         hub_radius=structure.root_radius,
         wake=WakeModel(drag_axial=False, drag_tangential=False, skew_factor=PITT_PETERS),
-        tower=tower,
-        tower_influence=TowerInfluence(tower=tower),
+        tower=generic_tower(structure.tower, tower_drag),
+        tower_influence=TowerInfluence(tower=generic_tower(structure.tower), shadow=is_downwind),
         unsteady=_unsteady_aerofoils(blade),
         is_generic=True,
     )

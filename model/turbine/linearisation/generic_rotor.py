@@ -122,17 +122,15 @@ def fitted_rotor(
 
     Either source may be missing. The air density is in kg/m³.
     """
-    # The files do not state whether their wake was frozen, so the first round tries both kinds.
+    # The files do not state whether their wake was frozen, so both kinds are fitted. Their costs
+    # must be compared at the end, because the first round often favours the wrong kind.
     problems = [
         _FitProblem(structure, tuple(points), table, air_density, frozen_wake)
         for frozen_wake in ((False, True) if points else (False,))
     ]
-    solutions = {problem: problem.improved(np.zeros(problem.size)) for problem in problems}
-    problem = min(problems, key=lambda problem: solutions[problem].cost)
-    parameters = solutions[problem].x
-    for _ in range(_ROUNDS - 1):
-        parameters = problem.improved(parameters).x
-    return problem.result(parameters)
+    solutions = {problem: problem.solved() for problem in problems}
+    best = min(problems, key=lambda problem: solutions[problem].cost)
+    return best.result(solutions[best].x)
 
 
 @dataclass(frozen=True, eq=False)
@@ -155,7 +153,14 @@ class _FitProblem:
         """The number of parameters."""
         return _TOWER + 1 + int(self._lacks_pitch.sum())
 
-    def improved(self, start: NDArray) -> scipy.optimize.OptimizeResult:
+    def solved(self) -> scipy.optimize.OptimizeResult:
+        """Return the parameters `x` and their `cost` after all rounds."""
+        solution = self._improved(np.zeros(self.size))
+        for _ in range(_ROUNDS - 1):
+            solution = self._improved(solution.x)
+        return solution
+
+    def _improved(self, start: NDArray) -> scipy.optimize.OptimizeResult:
         """Return better parameters `x` and their `cost`, with the correction found at `start`."""
         correction = self._correction(start)
         # Unlike in a rigid blade, a prebend straightens a blade that the thrust bends downwind.

@@ -301,7 +301,7 @@ def test_the_spar_s_folder_is_analysed_validated_and_exported(linearised_spar, t
     """These are the steps of docs/tutorials/without_a_deck.md#start-from-your-own-folder."""
     study = tmp_path / "study/study.fowt"
     assert cli("init", study.parent, "--files", linearised_spar).code == 0
-    members = "spar 0 0 -120 0 0 -12 9.4 - 0.6 0 0 False\ntop 0 0 -12 0 0 2 6.5 - 0.6 0 0 False\n"
+    members = "spar 0 0 -120 0 0 -12 9.4 - 0.6 0 0 False\ntop 0 0 -12 0 0 10 6.5 - 0.6 0 0 False\n"
     study.write_text(re.sub(r"(?m)^Name +X1.*\n.*\n", rf"\g<0>{members}", study.read_text()))
     assert cli("run", study, "--no-figures", "-o", tmp_path / "run").code == 0
     decays = [SPAR / f"reference/decay_{name}.outb" for name in ("heave", "pitch")]

@@ -18,6 +18,7 @@ from fowtio.results.checks import model_alerts
 from fowtio.study.parts import RotorEntry
 from fowtio.study.study_file import LinearisationEntry
 from model.catalogue import design_channels
+from model.turbine.aero.blade_element import rotor_loads
 from tests.support import ROOT
 from tests.support.models import shared_model, with_matrices
 
@@ -115,6 +116,38 @@ def test_the_generic_rotor_has_the_statistics_of_openfast_in_operation_and_in_a_
         assert ("generic_rotor" in {a.code for a in found.alerts}) == (case.name == "storm")
 
 
+def test_one_linearisation_above_rated_gives_the_rotor_below_rated():
+    """The true blades are the reference. A fit with the wrong kind of wake loses a tenth."""
+    study = spar(controller=None)
+    fitted = fowtio.build(replace(study, linearisations=study.linearisations[1:]))
+    found, expected = (
+        rotor_loads(model.aerodynamics.blade_elements(model.rotor), 10.0, 1.2, 0.0)
+        for model in (fitted, shared_model(SPAR / "study.fowt"))
+    )
+    assert [found.thrust, found.torque] == pytest.approx(
+        [expected.thrust, expected.torque], rel=0.05
+    )
+
+
+def test_linearisations_in_low_wind_alone_are_a_warning_near_cut_out():
+    study = spar()
+    model = fowtio.build(replace(study, linearisations=study.linearisations[:1]))
+    for speed, is_warned in ((14.0, False), (24.0, True)):
+        alerts = fowtio.analyse(model, [steady_case(speed)]).alerts
+        assert any(a.code == "rotor_fit" and a.severity == "warning" for a in alerts) == is_warned
+
+
+def test_linearisations_of_two_blades_are_left_aside_with_a_note(tmp_path):
+    """Their multi-blade coordinates do not exist, so the rotor table must give the rotor."""
+    shutil.copytree(OC3 / "input", tmp_path / "oc3_spar/input")
+    path = tmp_path / "scorecard/spar/ElastoDyn.dat"
+    path.parent.mkdir(parents=True)
+    path.write_text(set_values((SPAR / "ElastoDyn.dat").read_text(), {"NumBl": "2"}))
+    source = fowtio.build(spar(elastodyn=path)).source
+    assert source.turbine_origin.linearisations == "The .lin files contribute nothing."
+    assert any("neither fitted" in str(note) for note in source.notes)
+
+
 def test_the_blade_model_keeps_the_modes_of_elastodyn_s_file():
     """The DEL is that of OpenFAST's hour op18 of these files, whose sampling error is 7 %."""
     study = with_fore_aft_mode_alone()
@@ -197,3 +230,10 @@ def test_files_of_another_rotor_than_elastodyn_s_are_noticed(tmp_path):
     assert "warning" in {
         note.severity for note in notes if getattr(note, "code", "") == "rotor_fit"
     }
+
+
+def test_a_name_before_its_value_is_explained(tmp_path):
+    text = (SPAR / "files.fowt").read_text("utf-8").splitlines()
+    (tmp_path / "a.fowt").write_text("\n".join([*text[:2], "TurbineModel blades"]), "utf-8")
+    with pytest.raises(CaseError, match="line 3: write the value before the name TurbineModel"):
+        fowtio.load(tmp_path / "a.fowt")

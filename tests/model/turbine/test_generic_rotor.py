@@ -112,3 +112,14 @@ def test_a_table_alone_gives_the_rotor(turbine):
     table = turbine.aerodynamics.performance(turbine.rotor, DENSITY)
     fit = fitted_rotor(turbine.structure, [], table, DENSITY)
     assert_same_rotor(turbine, fit.aerodynamics, tolerance=0.03)
+
+
+def test_only_a_downwind_rotor_has_the_shadow_of_the_tower(turbine):
+    upwind = turbine.structure
+    downwind = replace(upwind, rotor=replace(upwind.rotor, apex=upwind.rotor.apex * [-1, 1, 1]))
+    behind_tower = np.array([[12.0], [0.0], [50.0]])
+    free, shaded = (
+        generic_aerodynamics(structure, Shape(), 0.0).tower_influence.velocity(*behind_tower)[0]
+        for structure in (upwind, downwind)
+    )
+    assert shaded < free - 0.2  # Powles' deficit is Cd / sqrt(x / radius), or about 0.3
