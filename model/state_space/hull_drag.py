@@ -34,6 +34,7 @@ from model.dynamics.motion import Motion
 from model.frequencies import integration_weights
 from model.hydro.drag.elements import borgman_coefficients, resisted_directions
 from model.hydro.drag.forces import (
+    DriftDamping,
     MeanDrag,
     MorisonDrag,
     SplashZoneDrag,
@@ -222,13 +223,19 @@ def _mean_drag(drag: MorisonDrag, response: Response) -> NDArray:
     return mean if splash_zone is None else mean + splash_zone[:, -1]
 
 
+def _third_order(drag: MorisonDrag, response: Response) -> ThirdOrderDrag:
+    """Return the third-order part of a drag, with the terms that it had in a response."""
+    is_damping_drift = DriftDamping.name in response.forces and not drag.cutoff
+    return ThirdOrderDrag(drag, beside_drift_damping=is_damping_drift)
+
+
 def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
     """Return the linearised drag (headings, frequencies, 6) per metre of wave [N/m, N m/m].
 
     It is the part of the drag that the velocity of the water causes, as linearised in `response`.
     """
     total = np.zeros((*response.excitation.wave_spectrum.shape, 6), dtype=complex)
-    for force in (drag, ThirdOrderDrag(drag)):
+    for force in (drag, _third_order(drag, response)):
         excitation = _terms(force, response).excitation
         if excitation is not None:  # its shape is (1 load case, frequencies, 6, headings)
             total += np.moveaxis(excitation[0], -1, 0)
@@ -276,7 +283,7 @@ def third_order_damping(
     It satisfies B φ = B(ω) φ for each mode, with its `frequency` ω [rad/s] and its real platform
     motion φ in `shape` (6, modes).
     """
-    dynamic_stiffness = _terms(ThirdOrderDrag(drag), response).dynamic_stiffness
+    dynamic_stiffness = _terms(_third_order(drag, response), response).dynamic_stiffness
     if dynamic_stiffness is None:
         return np.zeros((6, 6))
     omega = response.excitation.omega

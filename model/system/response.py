@@ -127,8 +127,13 @@ def drag_forces(system: System, drag: str) -> Iterator[Force]:
 
     Members whose velocity is high-pass filtered get separate forces for each cut-off frequency.
     They have neither a mean drag due to the current nor drift damping.
+
+    The drift damping includes terms of two other forces. Only this function knows whether it is
+    present, and tells these forces.
     """
     third_order = drag == "third_order"
+    has_unfiltered_drag = bool((system.drag.cutoff == 0).any() or system.quadratic_damping.any())
+    has_drift_damping = third_order and has_unfiltered_drag
     for cutoff in sorted({0.0, *system.drag.cutoff}):
         unfiltered = cutoff == 0
         morison = platform_drag(system, linear_drag_model(drag), cutoff)
@@ -140,12 +145,14 @@ def drag_forces(system: System, drag: str) -> Iterator[Force]:
             yield MeanDrag(morison, MeanDrag.name + suffix)
 
         has_drag = len(morison.members) > 0 or system.quadratic_damping.any()
+        is_damping_drift = has_drift_damping and unfiltered
         if third_order and has_drag:
-            yield ThirdOrderDrag(morison, ThirdOrderDrag.name + suffix)
-            if unfiltered:
-                yield DriftDamping(morison, system.surface_drag)
+            name = ThirdOrderDrag.name + suffix
+            yield ThirdOrderDrag(morison, name, beside_drift_damping=is_damping_drift)
+        if is_damping_drift:
+            yield DriftDamping(morison, system.surface_drag)
     if third_order and system.surface_drag is not None:
-        yield SplashZoneDrag(system.surface_drag)
+        yield SplashZoneDrag(system.surface_drag, beside_drift_damping=has_drift_damping)
 
 
 def platform_drag(system: System, model: str = "relative", cutoff: float = 0.0) -> MorisonDrag:

@@ -338,10 +338,18 @@ def _element_groups(problem: DragProblem, motion: Motion, rates: PlatformRates) 
 
 @dataclass(frozen=True, eq=False)
 class ThirdOrderDrag(Force):
-    """The cubic term of a Morison drag, which its linearisation omits; see `third_order`."""
+    """The cubic term of a Morison drag, which its linearisation omits; see `third_order`.
+
+    Attributes
+    ----------
+    beside_drift_damping : bool
+        Whether a `DriftDamping` of this drag is among the forces. In a sea with a QTF, that force
+        has the quadratic term of the drag; otherwise this one has it.
+    """
 
     drag: MorisonDrag
     name: str = "third-order drag"
+    beside_drift_damping: bool = False
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "dofs", self.drag.dofs)
@@ -357,9 +365,8 @@ class ThirdOrderDrag(Force):
         """Return the force, which is evaluated once drag and moorings have converged."""
         if excitation.regular:  # the expansion is for Gaussian velocities
             return LinearTerms()
-        # With a QTF, `DriftDamping` has the quadratic term of an unfiltered drag.
-        has_qtf = _has_qtf(excitation) and not self.drag.cutoff
-        return _CubicDrag(self.drag.problem(excitation), self.drag, excitation.omega, has_qtf)
+        has_quadratic = not (self.beside_drift_damping and _has_qtf(excitation))
+        return _CubicDrag(self.drag.problem(excitation), self.drag, excitation.omega, has_quadratic)
 
 
 @dataclass(frozen=True, eq=False)
@@ -374,7 +381,7 @@ class _CubicDrag(LinearisedForce):
     problem: DragProblem
     drag: MorisonDrag
     omega: np.ndarray
-    has_qtf: bool  # to which `DriftDamping` adds the quadratic term
+    has_quadratic: bool
     stage = 3
 
     @property
@@ -408,7 +415,7 @@ class _CubicDrag(LinearisedForce):
         groups = (
             coefficients.groups if coefficients else _element_groups(self.problem, filtered, rates)
         )
-        if self.has_qtf:  # the QTF has the quadratic term, which must not count twice
+        if not self.has_quadratic:
             groups = replace(groups, quadratic=0 * groups.quadratic)
         terms = third_order_terms(groups, rates, self.transfer * _receptance(motion))
         return _CubicCoefficients(groups, terms, self._linear(motion))
@@ -532,19 +539,28 @@ def _has_qtf(excitation: Excitation) -> TypeGuard[DriftingSea]:
 
 @dataclass(frozen=True, eq=False)
 class SplashZoneDrag(Force):
-    """The linear part of the drag above still water, and its mean unless `DriftDamping` has it."""
+    """The linear part and the mean of the drag above still water.
+
+    Attributes
+    ----------
+    beside_drift_damping : bool
+        Whether a `DriftDamping` with this `surface` is among the forces. In a sea with a QTF, that
+        force has the mean instead of this one.
+    """
 
     surface: SurfaceDrag
     name: str = "drag above still water"
     dofs: Dofs = PLATFORM.dofs
+    beside_drift_damping: bool = False
 
     def linearise(
         self, position: np.ndarray, excitation: Excitation
     ) -> LinearTerms | LinearisedForce:
         """Return the linearised force, which has only a mean unless there is a current."""
-        if _has_qtf(excitation) and not any(self.surface.current):
-            return LinearTerms()  # `DriftDamping` already has the mean
-        return _SplashZone(self.surface, excitation)
+        has_mean = not (self.beside_drift_damping and _has_qtf(excitation))
+        if not has_mean and not any(self.surface.current):
+            return LinearTerms()
+        return _SplashZone(self.surface, excitation, has_mean)
 
     def in_time(self, record: PeriodicRecord, position: np.ndarray, result: Any) -> NonlinearForce:
         """Return the drag at still water times the relative wave elevation."""
@@ -586,11 +602,10 @@ class _SplashZone(LinearisedForce):
 
     stage = 2
 
-    def __init__(self, surface: SurfaceDrag, sea: Excitation) -> None:
+    def __init__(self, surface: SurfaceDrag, sea: Excitation, has_mean: bool) -> None:
         self.surface = surface
         self.omega = sea.omega
-        # In a sea with a QTF, `DriftDamping` supplies the mean force of this drag.
-        self.has_mean = not _has_qtf(sea)
+        self.has_mean = has_mean
         # The linearisation assumes a Gaussian velocity. That of a regular wave is harmonic, and has
         # the same drag coefficient as a Gaussian one with `HARMONIC` times its variance.
         self.scale = HARMONIC**0.5 if sea.regular else 1.0

@@ -10,7 +10,7 @@ from model.dynamics.excitation import input_spectra
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
-from model.hydro.drag.forces import SplashZoneDrag
+from model.hydro.drag.forces import DriftDamping, SplashZoneDrag
 from model.hydro.drag.surface import SurfaceDrag
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record, with_drift_of
@@ -124,6 +124,19 @@ def test_mean_drag_above_still_water(simple_body, plate):
     cube = 3 * np.sqrt(np.pi / 2) * (height / 4) ** 3  # mean of a³, Rayleigh's distribution
     mean, _ = fixed_column(simple_body, plate, sea)
     assert mean == pytest.approx(4 / (3 * np.pi) * omega**2 * cube, rel=0.01)  # the band's width
+
+
+def test_the_mean_drag_above_still_water_needs_no_drift_damping(simple_body, plate):
+    """A drag member whose velocity is filtered has no drift damping, but the mean must remain."""
+    sea = SeaState(significant_height=8.0, peak_period=10.0)
+    system, drift = column(simple_body, plate)
+    filtered = replace(system, drag=replace(system.drag, cutoff=np.full(len(system.drag), 0.1)))
+    spectra = with_wave_drift(input_spectra(np.linspace(0.005, 2.0, 400), sea), drift, sea)
+    response = solve(filtered, equilibrium(filtered), spectra, drag="third_order")
+    assert DriftDamping.name not in response.forces
+    expected, _ = fixed_column(simple_body, plate, sea)
+    # The drift damping integrates over a coarser grid of frequencies.
+    assert STIFF * response.offset[0] == pytest.approx(expected, rel=0.02)
 
 
 def test_mean_drag_above_still_water_in_time(plate):
