@@ -66,6 +66,10 @@ class Modes:
         """
         return self.without_memory()
 
+    def __getstate__(self) -> dict:
+        """Pickle the result of `without_memory`, because the function refers to local values."""
+        return vars(self) | {"without_memory": partial(np.asarray, self.frequency_infinite)}
+
 
 def damped_modes(
     dofs: Dofs,
