@@ -12,9 +12,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.resonance import tower_margin
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.selection import turbine_model, underestimated_channels
-from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks.equilibrium import is_rotor_mode
@@ -62,16 +60,18 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     "point",
     "open_loop",
     "For a closed loop, name the controller (ControllerFile). The loop also needs ElastoDyn's file"
-    " (EDFile), or linearisations with a free generator.",
+    " (EDFile), or linearisations with a free generator. With a RotorTable, set"
+    " GenericController to True.",
 )
 def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report an operating rotor whose speed and blade pitch are held, without a controller.
 
     In turbulence, a controller changes the variation of the thrust by tens of per cent.
     """
-    if not isinstance(turbine_model(model, point.operation), TabulatedTurbine | HeldTurbine):
+    is_operating = point.operation.parked is None and point.operation.wind_speed > 0
+    if not is_operating or point.controlled is not None:
         return
-    held = "Rotor speed and blade pitch are held at the values of the linearised turbine"
+    held = "Rotor speed and blade pitch are held constant"
     if point.wind is not None and point.turbine.rotor_speed:
         text = (
             f"{held}. In turbulent wind, a controller changes the variation of thrust, surge, "

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import ERROR, concerning
+from fowtio.alerts import ERROR, by_severity, concerning
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
@@ -22,6 +22,7 @@ from fowtio.results.checks import all_alerts
 from fowtio.results.explorer.variations import Variations, slider_labels
 from fowtio.results.inputs import origin
 from fowtio.results.scene.of_model import model_scene
+from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import conditions_label
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
@@ -65,6 +66,9 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
         else {}
     )
 
+    # A study's results also have alerts that need further solutions, such as `omitted_physics`.
+    known_alerts = operating_points.alerts if isinstance(operating_points, StudyResults) else ()
+
     for group in groups:
         omitted: list[str] = []
         results = [known_results[case] for case in group if case in known_results]
@@ -76,7 +80,7 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
         )
 
         solved = []
-        alerts = all_alerts(model, results)
+        alerts = by_severity([*all_alerts(model, results), *known_alerts])
         for result in results:
             case_alerts = concerning(alerts, [result.case.name])
             if errors := [alert.message for alert in case_alerts if alert.severity == ERROR]:
@@ -88,7 +92,7 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
                 {
                     "position": group[result.case],
                     "operating": list(first_results).index(key),
-                    "alerts": [alert.message for alert in case_alerts],
+                    "alerts": list(dict.fromkeys(alert.message for alert in case_alerts)),
                     **_response(result),
                 }
             )

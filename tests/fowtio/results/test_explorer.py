@@ -134,3 +134,12 @@ def test_the_page_opens_on_a_load_case_with_variations(oc4):
     opening = groups[_opening_case(groups)]
     assert {"height", "period"} <= {key for position in opening.values() for key in position}
     assert len(opening) > 1
+
+
+@pytest.mark.extended
+def test_the_page_has_every_warning_of_the_report(oc4_folder, tmp_path):
+    results = fowtio.run_study(oc4_folder / "oc4.fowt")
+    warnings = {a.code: a.message for a in results.alerts if a.severity == "warning"}
+    assert "omitted_physics" in warnings
+    text = write_explorer([results], tmp_path / "page.html", brief=True).read_text("utf-8")
+    assert [code for code, message in warnings.items() if json.dumps(message) not in text] == []

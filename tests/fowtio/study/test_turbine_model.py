@@ -237,3 +237,15 @@ def test_a_name_before_its_value_is_explained(tmp_path):
     (tmp_path / "a.fowt").write_text("\n".join([*text[:2], "TurbineModel blades"]), "utf-8")
     with pytest.raises(CaseError, match="line 3: write the value before the name TurbineModel"):
         fowtio.load(tmp_path / "a.fowt")
+
+
+@pytest.mark.parametrize("turbine_model", ["blades", "matrices"])
+def test_the_held_rotor_of_a_table_is_a_warning_in_turbulence(turbine_model):
+    rating = {"rated_power": 5.29661e6, "rated_speed": 12.1 * np.pi / 30}
+    rotor = RotorEntry(path=OC4 / "input/rotor.txt", **rating)
+    model = fowtio.build(
+        replace(spar(turbine_model, controller=None), linearisations=(), rotor=rotor)
+    )
+    for case, severity in ((TURBULENT, "warning"), (steady_case(18.0), "info")):
+        alerts = fowtio.analyse(model, [case]).alerts
+        assert [alert.severity for alert in alerts if alert.code == "open_loop"] == [severity]
