@@ -52,11 +52,11 @@ from fowtio.study.site import Site as Site
 from fowtio.study.site import load_site as load_site
 from fowtio.study.study_file import Study as Study
 from fowtio.study.study_file import load as load
+from fowtio.validation.against_reference import validate as validate
 from fowtio.validation.calibration.calibrate import calibrate as calibrate
 from fowtio.validation.calibration.results import Calibration as Calibration
-from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.compare.results import Comparison as Comparison
-from fowtio.validation.comparison import validate as validate
+from fowtio.validation.compare.side_by_side import compare as compare
 from fowtio.validation.fmu.comparison import ComparedSimulation as ComparedSimulation
 from fowtio.validation.fmu.comparison import simulate_fmu as simulate_fmu
 from fowtio.validation.results import Validation as Validation

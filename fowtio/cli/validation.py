@@ -61,8 +61,8 @@ def compare(
     report is that of fowtio validate.
     """
     from fowtio.report.folder import write_document
-    from fowtio.validation.compare.comparison import compare, is_model
     from fowtio.validation.compare.report import comparison_document
+    from fowtio.validation.compare.side_by_side import compare, is_model
     from fowtio.validation.report import reported_early, validation_document
     from fowtio.validation.study import validate_records
 

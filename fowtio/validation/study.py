@@ -28,8 +28,8 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.model import build
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.study.study_file import Study, load
+from fowtio.validation.against_reference import validate
 from fowtio.validation.causes.search import with_causes
-from fowtio.validation.comparison import validate
 from fowtio.validation.decay import DecayComparison, compare_decay
 from fowtio.validation.differences import Compared
 from fowtio.validation.groups import GroupVerdict, case_line, group_verdicts

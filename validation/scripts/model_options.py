@@ -20,7 +20,7 @@ from fowtio.report.terminal import print_document
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.references import Reference
 from fowtio.study.study_file import load
-from fowtio.validation.comparison import validate
+from fowtio.validation.against_reference import validate
 from fowtio.validation.results import WAVES, SpectralValidation, Validation
 from model.timeseries.errors import amplitude_error, rao_error
 
@@ -105,7 +105,7 @@ def compare_drag_models(
     Raises
     ------
     ModelError, FormatError
-        As `fowtio.validation.comparison.validate`.
+        As `fowtio.validation.against_reference.validate`.
     """
     cases = [operating_points.named_case(reference.case)]
     comparisons = {}

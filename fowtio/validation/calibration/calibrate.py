@@ -24,6 +24,7 @@ from fowtio.study.building.source import source_of
 from fowtio.study.parts import DAMPING, Coefficient
 from fowtio.study.references import CALIBRATION, DecayReference, Reference, matches
 from fowtio.study.study_file import Study, load
+from fowtio.validation.against_reference import is_excited
 from fowtio.validation.calibration.estimation import estimate
 from fowtio.validation.calibration.observations import (
     DecayObservation,
@@ -31,7 +32,6 @@ from fowtio.validation.calibration.observations import (
     RecordObservation,
 )
 from fowtio.validation.calibration.results import Calibration, Change, FittedCoefficient
-from fowtio.validation.comparison import is_excited
 from fowtio.validation.decay import DOF_OF, compare_decay
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.reference.solver_raos import is_solver_file

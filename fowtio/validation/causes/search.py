@@ -21,6 +21,7 @@ from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
 from fowtio.study.building.model import build
+from fowtio.validation.against_reference import validate
 from fowtio.validation.causes.changes import (
     TYPICAL_SUBJECTS,
     StudyChange,
@@ -30,7 +31,6 @@ from fowtio.validation.causes.changes import (
     switches,
 )
 from fowtio.validation.causes.misfit import Misfit, misfit_of
-from fowtio.validation.comparison import validate
 from fowtio.validation.criteria import failing_groups
 from fowtio.validation.results import Cause, CauseSearch, Improvement, Validation
 from model.dynamics.settings import MINIMUM_COUNTS, Settings

@@ -192,7 +192,7 @@ def test_an_explanation_that_diverges_changes_no_check(oc4, side, monkeypatch):
     def diverge(*_, **__):
         raise ReplayError("it diverges", 0)
 
-    monkeypatch.setattr("fowtio.validation.comparison.respond_with_quadratic_drag", diverge)
+    monkeypatch.setattr("fowtio.validation.against_reference.respond_with_quadratic_drag", diverge)
     series = made(side, 1, gain=1.5)
     linear = compare(oc4, series)
     found = fowtio.validate(oc4, linear.reference, series=series)

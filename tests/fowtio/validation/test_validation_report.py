@@ -17,7 +17,7 @@ from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.study.references import matches
 from fowtio.validation import overlays
-from fowtio.validation.comparison import validate
+from fowtio.validation.against_reference import validate
 from fowtio.validation.decay import compare_decay
 from fowtio.validation.figures import _rao_result
 from fowtio.validation.report import validation_document
