@@ -108,7 +108,7 @@ references: openfast
 differential: $(VENV)/.installed
 	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m validation.tools.differential compare -o $(OUT)/differential $(ACCEPTED)
 
-# One lock file for all platforms and supported versions of Python; see CONTRIBUTING.md.
+# One lock file for all platforms and supported versions of Python; see docs/development/releases.md.
 lock:
 	$(PYTHON) -m venv build/lock
 	build/lock/bin/pip install --quiet --disable-pip-version-check uv
@@ -155,7 +155,7 @@ bench: $(VENV)/.tested openfast
 windows: $(VENV)/.tested $(VENV)/.fmu openfast
 	PATH="$(abspath $(BIN)):$$PATH" CONDA="$(CONDA)" ROSCO_VERSION=$(ROSCO_VERSION) .ci/windows
 
-# What continuous integration leaves out; see CONTRIBUTING.md. A step that has passed leaves a file in build/release,
+# What continuous integration leaves out; see docs/development/releases.md. A step that has passed leaves a file in build/release,
 # and runs again only after a change of its files. FOLDER selects the slow tests of one folder.
 TEST_FOLDERS = $(sort $(dir $(shell find $(or $(FOLDER),tests) -name 'test_*.py')))
 # make cannot handle a blank or a colon in a name, and no file of the project has one.

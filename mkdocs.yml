@@ -130,3 +130,8 @@ nav:
       - RAFT and MoorPy: validation/peers.md
       - Source thesis: validation/source_results.md
       - Speed: validation/speed.md
+  - Development:
+      - Architecture: development/architecture.md
+      - Recipes: development/recipes.md
+      - Tests and documentation: development/testing.md
+      - Releases: development/releases.md

@@ -1,4 +1,4 @@
-# The static checks and the quick tests. `.ci/run` has the remaining ones; see CONTRIBUTING.md.
+# The static checks and the quick tests. `.ci/run` has the remaining ones; see docs/development/testing.md.
 name: test
 
 on:

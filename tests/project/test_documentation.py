@@ -373,8 +373,8 @@ def test_every_public_name_is_on_the_python_page():
     assert set(public) <= set(DOCUMENTED)
 
 
-def test_the_architecture_page_names_files_and_functions_that_exist():
-    text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8").partition("## Architecture")[2]
+def test_architecture_and_recipes_name_files_and_functions_that_exist():
+    text = "".join(PAGES[name].read_text("utf-8") for name in ("architecture", "recipes"))
     paths = re.findall(r"`((?:fowtio|model|tests|validation)/[\w/.]+)`", text)
     assert len(paths) > 30
     assert [path for path in paths if not (ROOT / path).exists()] == []
