@@ -46,7 +46,8 @@ def test_only_the_floaters_with_linearisations_count_as_such():
     errors = accuracy.blind_errors(stored("files"), stored("paired"), stored("statistics"))
     assert errors.index.is_unique
     cases = errors.reset_index().groupby("input")["case"].nunique()
-    assert dict(cases) == {"deck": 8, ".lin files with blade data": 2, ".lin files alone": 2}
+    # The spar has an operating load case, and the 15 MW semisubmersible also has a storm.
+    assert dict(cases) == {"deck": 8, ".lin files with blade data": 3, ".lin files alone": 3}
 
 
 def test_the_side_of_the_peaks_hides_no_large_error():

@@ -22,23 +22,28 @@ def study_dofs(
     deck: Deck | None,
     known: KnownTurbine,
     files: Sequence[LinFiles],
+    *,
     by_blades: bool,
+    closed_loop: bool,
 ) -> tuple[str, ...]:
     """Return the degrees of freedom of platform and turbine.
 
     The blade model has every mode that ElastoDyn's file or a linearisation has. Matrices have the
-    modes that all linearisations have, or beside a deck the tower modes of that deck. `model` has
-    the study's DOFs, or else the platform motions and tower modes of ElastoDyn's file.
+    modes that all linearisations have. Beside a deck they have that deck's tower modes instead, and
+    a flexible rotor only in closed loop. `model` has the study's DOFs, or else the platform motions
+    and tower modes of ElastoDyn's file.
     """
     has_matrices = study.turbine is not None or (bool(files) and not by_blades)
     is_open = study.dofs is None or (study.dofs == ALL_DOFS and deck and not has_matrices)
-    if not is_open or (deck and has_matrices):
+    if not is_open or (deck and has_matrices and not closed_loop):
         return model.dofs
 
     of_files = [set(_fixed_frame_dofs(row, model.rotor.blades)) for row in files]
     elastodyn = known.elastodyn
     if files and not by_blades:
         modes = set.intersection(*of_files)
+        if deck is not None:
+            modes = {*deck.elastodyn.dofs, *(modes & set(deck.elastodyn.rotor_dofs))}
     else:
         assert elastodyn is not None
         rotor_dofs = () if has_matrices else elastodyn.rotor_dofs

@@ -112,7 +112,10 @@ def with_turbine(
     model = assembly.with_linearised_parts(model)
     model = assembly.with_wind_loads(model)
     usable = list(linearised.points)
-    model = replace(model, dofs=study_dofs(model, study, deck, known, usable, by_blades))
+    dofs = study_dofs(
+        model, study, deck, known, usable, by_blades=by_blades, closed_loop=control.closed_loop
+    )
+    model = replace(model, dofs=dofs)
     model = assembly.with_turbine_models(model)
     origin = turbine_origin(model, study, reason, assembly.contributions)
     return StudyTurbine(model, origin, assembly.notes)

@@ -338,7 +338,8 @@ def changed(text: str, what: str, new: str) -> str:
 
 def test_the_studies_themselves_are_sound(study):
     assert codes(study) == set()
-    assert codes(study.with_name("operating.fowt")) == {"no_blade_data"}  # it has a RotorTable
+    # Its RotorTable gives constant matrices, and holds rotor speed and blade pitch.
+    assert codes(study.with_name("operating.fowt")) == {"no_blade_data", "open_loop"}
 
 
 @pytest.mark.parametrize("row", TABLE.strip().splitlines())
