@@ -2,6 +2,9 @@
 
 An error says that the result must not be used, and a warning that a named result may be off by more
 than about 10 %. Everything else is a note.
+
+Alerts are ranked, grouped and marked by their data alone. Their sentences are for people, and no
+code reads them. A message gives the consequence for a result, and then the cause.
 """
 
 from __future__ import annotations
@@ -67,32 +70,53 @@ class Alert:
         Of SEVERITIES. No statistics are shown for a load case with an error.
     code : str
         Name of the check.
+    kind : str
+        Tells apart the findings of one `code` that can recur, such as in several load cases.
+        Reports show only the worst of the alerts that have the same code and kind.
     message : str
-        What was found, with its value.
+        The consequence for a result, and its cause.
     remedy : str
         What to do about it.
     states : tuple of str
         Names of the load cases that it concerns; empty: all.
+    files : tuple of str
+        Names of the input files, where several files can have the same finding.
     effect : float or None
         Estimated relative error of the result that the message names; None without an estimate.
+    size : float
+        Tells which of similar alerts without an `effect` is the worst, which has the largest size.
+        Each kind has its own measure, such as a probability or an angle.
     channels : tuple of str
-        The channels that a limit of the model can make inaccurate; empty if the alert concerns the
-        input or the design.
+        The channels that are doubtful, and are marked in tables; empty if the alert names none.
     related : tuple of Alert
         Further alerts with the same cause; only `by_cause` fills it.
     """
 
     severity: str
     code: str
+    kind: str = ""
     message: str
     remedy: str = ""
     states: tuple[str, ...] = ()
+    files: tuple[str, ...] = ()
     effect: float | None = None
+    size: float = 0.0
     channels: tuple[str, ...] = ()
     related: tuple[Alert, ...] = ()
 
     def __str__(self) -> str:
-        return f"{self.message} {self.remedy}".strip()
+        files = f"This concerns {first_few(self.files)}." if self.files else ""
+        return " ".join(filter(None, (self.message, files, self.remedy)))
+
+
+def note(
+    text: str, kind: str = "", *, code: str = "assumption", files: Iterable[str] = ()
+) -> Alert:
+    """Return a note, whose text is completed to a sentence."""
+    if re.match(r"[a-z]+\b(?![./])", text):  # a file name keeps its small letter
+        text = text[0].upper() + text[1:]
+    text += "" if text.endswith((".", "?")) else "."
+    return Alert(severity=INFO, code=code, kind=kind, message=text, files=tuple(files))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -207,7 +231,7 @@ def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
 def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
     """Condense errors and warnings to one alert per root cause, so that a report stays short.
 
-    Alerts that differ only in their values form a group, which its worst alert represents. The rest
+    The `similar` alerts form a group, which its worst alert represents. The rest
     of the group, and the alerts that can follow from it (`_CONSEQUENCES`), become the `related`
     alerts of that one. Notes are left out, and the order is that of `by_severity`.
     """
@@ -221,18 +245,18 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
     roots = [root_cause(group) for group in groups]
     summaries = []
     for group in (group for group in groups if group in roots):
-        worst = max(group, key=seriousness)
+        worst = worst_of(group)
         members = [a for g, root in zip(groups, roots, strict=True) if root is group for a in g]
 
         # The remedy of the worst alert mentions the other alerts and their load cases (`states`).
         states = dict.fromkeys(name for alert in group for name in alert.states)
         remedy = worst.remedy
         if other_cases := [name for name in states if name not in worst.states]:
-            remedy += f" There are similar alerts for {first_few(map(repr, other_cases))}."
+            remedy += f" There is a similar alert for {load_cases(other_cases)}."
         elif len(group) > 1:
-            remedy += f" There are {len(group)} alerts like this one."
+            remedy += f" This is the most serious of {len(group)} similar alerts."
         if related_codes := dict.fromkeys(a.code for a in members if a not in group):
-            remedy += f" Related alerts: {', '.join(related_codes)}."
+            remedy += f" These alerts probably follow from it: {', '.join(related_codes)}."
         members.remove(worst)
         summaries.append(
             replace(worst, remedy=remedy.strip(), states=tuple(states), related=tuple(members))
@@ -255,13 +279,9 @@ def _explains(group: list[Alert], alert: Alert) -> bool:
     )
 
 
-def seriousness(alert: Alert) -> tuple[float, ...]:
-    """Return a key for `similar` alerts: the effect, then the magnitudes of the message's numbers.
-
-    In most checks, larger numbers are worse.
-    """
-    numbers = re.findall(r"\d+(?:\.\d+)?", re.sub(r"'[^']*'", "", alert.message))
-    return alert.effect or 0.0, *map(float, numbers)
+def worst_of(alerts: Iterable[Alert]) -> Alert:
+    """Return the most serious of `similar` alerts: by their effect, and then by their size."""
+    return max(alerts, key=lambda alert: (alert.effect or 0.0, alert.size))
 
 
 def first_few(names: Iterable[str]) -> str:
@@ -270,16 +290,21 @@ def first_few(names: Iterable[str]) -> str:
     return ", ".join(texts[:3]) + (f" and {len(texts) - 3} more" if len(texts) > 3 else "")
 
 
-def without_values(message: str) -> str:
-    """Return a message without quotes, parentheses, channel names and numbers."""
-    return re.sub(r"'[^']*'|\([^()]*\)|\b[A-Z][a-z]+[A-Z]\w*|[-+−]?\d[\d.]*", "", message)
+def load_cases(names: Iterable[str]) -> str:
+    """Return a phrase such as "load case 'a'" or "the load cases 'a', 'b'"."""
+    quoted = [repr(name) for name in names]
+    return f"load case {quoted[0]}" if len(quoted) == 1 else f"the load cases {first_few(quoted)}"
 
 
 def similar(alerts: Iterable[Alert]) -> list[list[Alert]]:
-    """Return the groups of alerts that have the same text `without_values`."""
-    groups: dict[tuple, list[Alert]] = {}
-    for alert in alerts:
-        key = alert.severity, alert.code, without_values(alert.message)
+    """Return the groups of alerts that have the same severity, code and kind.
+
+    An alert with neither a kind nor a load case is a single fact on the input, and stands alone.
+    """
+    groups: dict[tuple[str, str, str] | int, list[Alert]] = {}
+    for index, alert in enumerate(alerts):
+        can_recur = alert.kind or alert.states
+        key = (alert.severity, alert.code, alert.kind) if can_recur else index
         groups.setdefault(key, []).append(alert)
     return list(groups.values())
 

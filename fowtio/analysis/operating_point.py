@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.alerts import Alert
 from fowtio.analysis.equations import equations_of_motion
-from fowtio.analysis.load_case import LoadCase, Operation, case_label, point_label
+from fowtio.analysis.load_case import LoadCase, Operation, case_label, parked_label, point_label
 from fowtio.analysis.mean_position import Balance, Equilibrium, relinearised, uncoupled
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic, mounted_on_floater, turbine_model
@@ -133,6 +133,16 @@ class OperatingPoint:
     def label(self) -> str:
         """Wind speed, and how a turbine at rest stands in it."""
         return point_label(self.wind_speed, self.operation.parked)
+
+    @property
+    def conditions(self) -> str:
+        """The wind for a sentence, such as "in a wind of 42 m/s (idling)"."""
+        if not self.wind_speed:
+            return "in calm air"
+        parked = self.operation.parked
+        return f"in a wind of {self.wind_speed:.4g} m/s" + (
+            f" ({parked_label(parked)})" if parked else ""
+        )
 
     @property
     def mean_offset(self) -> dict[str, float]:

@@ -15,7 +15,7 @@ from model.mooring.system import MooringSystem
 from model.turbine.structure.turbine import TurbineStructure
 
 REMEDIES = {
-    "mass": "Correct the masses (ElastoDyn).",
+    "mass": "Correct the masses in ElastoDyn's files.",
     "inertia": "Correct PtfmRIner, PtfmPIner, PtfmYIner and NacYIner.",
     "tower": "Correct the tower's stiffness and damping.",
     "constants": "Use hydrodynamic coefficients for the same gravity.",
@@ -28,7 +28,8 @@ REMEDIES = {
 }
 
 
-def _error(code: str, message: str) -> Alert:
+def _error(code: str, finding: str) -> Alert:
+    message = f"The model cannot be built. {finding}"
     return Alert(severity=ERROR, code=code, message=message, remedy=REMEDIES[code])
 
 

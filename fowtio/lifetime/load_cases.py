@@ -44,7 +44,10 @@ def site_settings(
         text = f"Extremes refer to the site's state duration of {duration:g} s, not to one hour."
         note = Alert(severity=INFO, code="site_duration", message=text)
         return replace(settings, duration=duration), (note,)
-    text = f"Extremes refer to {settings.duration:g} s, but the site's states last {duration:g} s."
+    text = (
+        f"The extremes are too {'high' if settings.duration > duration else 'low'}, because they"
+        f" refer to {settings.duration:g} s, whereas the site's sea states last {duration:g} s."
+    )
     remedy = "Remove Duration from the study, or give it the site's value."
     # Four times the duration raises the expected maximum of a Gaussian response by about 10 %.
     # A duration below the site's is never only a note, because its extremes are unsafe.
@@ -74,8 +77,9 @@ def within_turbine_data(
     alert = Alert(
         severity=WARNING,
         code="wind_range",
-        message=f"The turbine data cover {speeds[0]:g} to {speeds[-1]:g} m/s. The loads of "
-        f"{with_count(len(limited), 'load case')} beyond this range are estimated at its ends.",
+        message=f"The loads of {with_count(len(limited), 'load case')} are only estimates, because"
+        f" their wind speeds lie outside the turbine data ({speeds[0]:g} to {speeds[-1]:g} m/s)."
+        " They are computed at the nearest wind speed of the data.",
         remedy="Add linearisations from cut-in to cut-out, or use a deck with its controller.",
         states=tuple(case.name for case in limited),
     )

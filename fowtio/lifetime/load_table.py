@@ -222,7 +222,10 @@ def table_of_rows(
     ]
     partial = [name for name in statistics.names if name not in common]
     if partial:
-        text = f"No design loads of {', '.join(partial)}: some load cases lack this channel."
+        text = (
+            f"There are no design loads for {', '.join(partial)}, because some load cases lack"
+            " these channels."
+        )
         alerts.append(Alert(severity=INFO, code="assumption", message=text))
     members = [row.members for row in rows if row.members]
     return LoadTable(

@@ -35,8 +35,8 @@ _DURATION = 100.0  # s; it includes the first swing in surge
 _OUT_OF_RANGE = Alert(
     severity=WARNING,
     code="event_range",
-    message="A shutdown moves the floater beyond the range of its linear mooring stiffness or of "
-    "its rotor data, so that offset and tensions are uncertain.",
+    message="The offset and the tensions in a shutdown are uncertain, because the floater leaves"
+    " the range of its linear mooring stiffness or of its rotor data.",
     remedy="Check the response with fowtio openfast --shutdown.",
 )
 

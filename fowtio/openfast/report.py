@@ -88,7 +88,7 @@ def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
             text = f"The deck lacks {missing.file} ({missing.name})."
             yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
     if deck.aerodynamics and not any(r.case.wind_speed or r.keeps_turbine for r in runs):
-        text = "The deck has aerodynamics, but the runs have no wind."
+        text = "The runs lack wind loads, although the deck has aerodynamics."
         remedy = "Give a wind speed in a study file; fowtio init FOLDER --deck DECK writes one."
         if deck.blades is None:
             remedy = "The deck lacks the files of AeroDyn 15; OpenFAST 5 has no AeroDyn 14."
@@ -111,9 +111,12 @@ def _step_alerts(runs: Sequence[Run], mains: dict[str, Path]) -> Iterator[Alert]
             yield Alert(
                 severity=WARNING,
                 code="inflow_time_step",
-                message=f"With DBEMT_Mod {dbemt_mod} and DT = {step:g} s, OpenFAST overestimates "
-                "the mean power and thrust in turbulence below rated wind speed.",
+                kind="dynamic_inflow",
+                message="OpenFAST overestimates the mean power and thrust in turbulence below"
+                f" rated wind speed, because DT = {step:g} s is too long for DBEMT_Mod"
+                f" {dbemt_mod}.",
                 remedy=f"Use DBEMT_Mod 3 with tau1_const, or a DT of at most {_INFLOW_STEP:g} s.",
+                size=step,
             )
 
 

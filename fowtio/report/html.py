@@ -39,14 +39,7 @@ from fowtio.report.document import (
 )
 from fowtio.report.drawing import Picture
 from fowtio.report.provenance import input_table, versions
-from fowtio.report.table import (
-    Table,
-    columns,
-    marked,
-    typeset_numbers,
-    with_options,
-    without_options,
-)
+from fowtio.report.table import Table, columns, marked, typeset_numbers
 from fowtio.resources import template_folder
 from fowtio.study.study_file import IMAGES, Commission
 
@@ -75,33 +68,20 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     page = _Page(environment, pictures, document.alerts)
     assumptions = _notes(document.alerts)
 
-    # The texts of the first page lose their advice on options, which is collected for the notes.
-    first_page = _FirstPage()
-    verdicts = [
-        replace(v, reason=first_page.without_advice(v.reason, v.title)) for v in cover.verdicts
-    ]
     causes = by_cause(document.alerts)  # errors and warnings, each with its `related` ones
     remedies = []
-    if cover.for_client:
+    if cover.for_client:  # what to do concerns the analyst
         remedies = [str(alert) for alert in causes if alert.remedy]
         causes = [replace(alert, remedy="") for alert in causes]
-    # `str` joins the message and any remaining remedy, so the remedy is then cleared.
-    alerts = [
-        replace(a, message=first_page.without_advice(str(a), a.severity.capitalize()), remedy="")
-        for a in causes
-    ]
+    verdicts = [replace(v, reason=typeset_numbers(v.reason)) for v in cover.verdicts]
     portrait = page.blocks([cover.portrait])
-    tables = page.blocks(
-        replace(t, note=first_page.without_advice(t.note, t.title)) if isinstance(t, Table) else t
-        for t in cover.tables
-    )
+    tables = page.blocks(cover.tables)
 
     # A client's report ends with the notes; any other has them before the appendix.
     notes = [
         Bullets("Alerts with their remedies", remedies),
         Bullets("Assumptions and limits of the model", assumptions),
         Bullets("Related and similar alerts", [str(r) for a in causes for r in a.related]),
-        Bullets("Program options that concern the summary", first_page.shortened),
     ]
     if cover.for_client:
         parts = [
@@ -125,7 +105,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         details=_details(cover.commission or Commission()),
         logo=_logo(cover.commission),
         verdicts=verdicts,
-        alerts=_serious_html(alerts),
+        alerts=_serious_html(causes),
         plausibility=plausibility(document.alerts),
         portrait=portrait,
         tables=tables,
@@ -148,20 +128,6 @@ def _without(notes: Sequence[str], section: Section) -> Section:
         for b in section.content
     ]
     return replace(section, content=content)
-
-
-class _FirstPage:
-    """Words the texts of the first page, and keeps what it omits."""
-
-    def __init__(self) -> None:
-        self.shortened: list[str] = []
-
-    def without_advice(self, text: str, subject: str) -> str:
-        """Return a text without its advice on options, which is appended to `shortened`."""
-        if (short := without_options(text)) != text:
-            self.shortened.append(f"{subject}. {with_options(text)}")
-            short = short or "See the section Notes."
-        return typeset_numbers(short)
 
 
 class _Page:
@@ -264,7 +230,7 @@ def _serious_html(alerts: Sequence[Alert]) -> str:
     rows = "".join(
         f'<li class="{a.severity}"><strong><b aria-hidden="true">{_SIGN_OF[a.severity]}</b> '
         f"{a.severity.capitalize()}.</strong> "
-        f"{escape(str(a))} <code>{escape(a.code)}</code></li>"
+        f"{_text(str(a))} <code>{escape(a.code)}</code></li>"
         for a in alerts
     )
     return f'<ul class="serious">{rows}</ul>' if rows else ""

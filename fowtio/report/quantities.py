@@ -87,6 +87,16 @@ def channel_label(name: str) -> str:
     return definition(name).label
 
 
+def channel_phrase(*names: str) -> str:
+    """Return channels for a sentence, such as "surge (PtfmSurge) and line tension 1 (T[1])"."""
+    phrases = []
+    for name in names:
+        label = channel_label(name)
+        in_sentence = re.sub(r"^[A-Z](?=[a-z])", lambda first: first[0].lower(), label)
+        phrases.append(name if label == name else f"{in_sentence} ({name})")
+    return " and ".join(filter(None, (", ".join(phrases[:-1]), *phrases[-1:])))
+
+
 def panel_label(name: str) -> str:
     """Return the short label of an OpenFAST channel, for the panels of figures."""
     return definition(name).short_label or channel_label(name)

@@ -47,8 +47,6 @@ DECIMALS = {
 _EXPONENTIAL = re.compile(r"(?<![\w./\\])(?<!\w-)\d(?:\.\d+)?e[-+−]\d\d+(?![\w/\\]|\.\w)")
 SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
 _SPACE = "\N{NARROW NO-BREAK SPACE}"
-_OPTION = r"(?<![\w-])--[a-z]"
-_SENTENCE_END = re.compile(r"(?<=\.) (?=[A-Z-])")
 
 
 class Doubtful(float):
@@ -303,7 +301,7 @@ def marked(table: Table, alerts: Sequence[Alert]) -> Table:
     """Return a table with the `MARK` at the rows that errors and warnings concern, and its legend.
 
     A row is marked if an alert concerns its load case and, if there is a column "Channel", also
-    names its channel. The mark follows the name of the channel, or else that of the load case.
+    has its channel. The mark follows the name of the channel, or else that of the load case.
     """
     names = [column.name for column in table.columns]
     rows = []
@@ -312,9 +310,7 @@ def marked(table: Table, alerts: Sequence[Alert]) -> Table:
         case = cells.get("Load case", table.case)
         row_alerts = concerning(alerts, [case]) if case else ()
         if channel := cells.get("Channel"):
-            row_alerts = tuple(
-                a for a in row_alerts if channel in re.findall(r"[\w\[\]]+", a.message)
-            )
+            row_alerts = tuple(alert for alert in row_alerts if channel in alert.channels)
         subject = channel or cells.get("Load case")
         if row_alerts and subject:
             row = tuple(f"{cell} {MARK}" if cell is subject else cell for cell in row)
@@ -526,21 +522,3 @@ def typeset_numbers(text: str) -> str:
         return f"{mantissa}{_SPACE}×{_SPACE}10{str(int(exponent)).translate(SUPERSCRIPT)}"
 
     return _EXPONENTIAL.sub(typeset, text)
-
-
-def with_options(text: str) -> str:
-    """Return the sentences of a text that name a command-line option."""
-    return " ".join(s for s in _SENTENCE_END.split(text) if re.search(_OPTION, s))
-
-
-def without_options(text: str) -> str:
-    """Return a text without the parentheses and clauses that name a command-line option."""
-    if not re.search(_OPTION, text):
-        return text
-    text = re.sub(rf" ?\([^()]*{_OPTION}[^()]*\)", "", text)  # parentheses with an option
-    sentences = []
-    for sentence in _SENTENCE_END.split(text):
-        clauses = [clause for clause in sentence.split("; ") if not re.search(_OPTION, clause)]
-        if clauses:
-            sentences.append("; ".join(clauses).removesuffix(".") + ".")
-    return " ".join(sentences)

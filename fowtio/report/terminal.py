@@ -244,11 +244,13 @@ def _files(files: Sequence[Path]) -> str:
 
 
 def _wrapped(text: str, width: int, start: str = "") -> str:
-    return textwrap.fill(
-        text,
+    # A number stays on one line with its per cent sign.
+    lines = textwrap.fill(
+        text.replace(" %", "\0%"),
         width,
         initial_indent=start,
         subsequent_indent=" " * len(start),
         break_long_words=False,
         break_on_hyphens=False,
     )
+    return lines.replace("\0", " ")

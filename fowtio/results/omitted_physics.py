@@ -60,19 +60,21 @@ def omitted_physics_alerts(results: Sequence[LoadCaseResult]) -> Iterator[Alert]
         ("offset", "m", [OFFSET], offsets),
     )
     shortfalls: dict[str, float] = {}
-    channels: list[str] = []
+    changes, channels = [], []
     for label, unit, names, (stated, full) in figures:
         if stated < (1 - WARNING_EFFECT) * full:
-            text = f"{label} is {number(full)} instead of {number(stated)} {unit}"
-            shortfalls[text] = 1 - stated / full
+            shortfalls[label] = 1 - stated / full
+            changes.append(f"the {label} rises from {number(stated)} to {number(full)} {unit}")
             channels += names
     if shortfalls:
+        too_low = (f"maximum {label} is {100 * x:.0f} % too low" for label, x in shortfalls.items())
         yield Alert(
             severity=WARNING,
             code=OMITTED_PHYSICS,
-            message=f"With {physics}, which the input omits, the expected maximum"
-            f" {', and the '.join(shortfalls)} in {name!r}.",
-            remedy=f"Add {' and '.join(study_lines.values())} to the study, or use fowtio loads.",
+            message=f"In {name!r}, the expected {' and the '.join(too_low)}, because the input"
+            f" omits {physics}. When fowtio adds this, {', and '.join(changes)}.",
+            remedy=f"Add {' and '.join(study_lines.values())} to the study, or use fowtio loads,"
+            " which does so by itself.",
             states=(name,),
             effect=max(shortfalls.values()),
             channels=tuple(channels),

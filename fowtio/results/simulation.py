@@ -193,8 +193,8 @@ def _record_alerts(result: LoadCaseResult, step: float, duration: float) -> Iter
         yield Alert(
             severity=WARNING,
             code="history_step",
-            message=f"The time step of {step:g} s misses peaks of the fastest channels: their DELs"
-            " are low.",
+            message="The fatigue loads (DELs) of the fastest channels are too low, because the"
+            f" time step of {step:g} s misses their peaks.",
             remedy=f"Use a time step of {needed_step:g} s, also in given waves.",
         )
 
@@ -206,9 +206,9 @@ def _record_alerts(result: LoadCaseResult, step: float, duration: float) -> Iter
         yield Alert(
             severity=WARNING,
             code="record_azimuth",
-            message="The rotor makes less than one revolution, so the record misses some of its"
-            " positions. Loads of blades and yaw bearing, and side-to-side loads of the tower, can"
-            " be much larger there.",
+            message="The loads of blades and yaw bearing, and the side-side loads of the tower,"
+            " can be much too low. The rotor makes less than one revolution, so the record misses"
+            " some of its positions.",
             remedy="Simulate several seeds, or a parked rotor with several values of Azimuth.",
         )
 

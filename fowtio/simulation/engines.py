@@ -236,7 +236,8 @@ class EventRunner(ExitStack):
         times_outside = fmu_time[out_of_range & (fmu_time >= checked_from)]
         if len(times_outside):
             text = (
-                f"The response leaves the valid range of the model after {times_outside[0]:.1f} s."
+                f"The response is uncertain after {times_outside[0]:.1f} s, because it then leaves"
+                " the valid range of the model."
             )
             alerts.append(Alert(severity=WARNING, code="event_range", message=text, remedy=_REMEDY))
         return {name: np.interp(time, fmu_time, x) for name, x in channels.items()}, alerts

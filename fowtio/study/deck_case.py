@@ -32,14 +32,20 @@ def deck_load_case(
     try:
         wind = deck.wind if deck.aerodynamics else HubWind()
     except FormatError as error:
-        text = f"The deck's wind (WindType) cannot be read, so the air is calm: {error}."
-        return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
+        text = (
+            "The results lack all wind loads, because the deck's wind (WindType) cannot be read:"
+            f" {error}."
+        )
+        return _case(deck, sea, HubWind()), [_alert("no_wind", text, effect=1.0)]
     case = _case(deck, sea, wind)
     if case.wind_speed and case.parked is None and not can_operate(case.operation):
         cause = why_no_operation(deck) or "The study has no turbine data at this wind speed."
-        text = f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is omitted. {cause}"
-        return _case(deck, sea, HubWind()), [_alert(text, effect=1.0)]
-    return case, [*map(_alert, _differences(deck, wind)), *_small_grid(deck, wind)]
+        text = (
+            f"The results lack all wind loads, because the deck's wind of {wind.speed:.3g} m/s"
+            f" (WindType, HWindSpeed) is omitted. {cause}"
+        )
+        return _case(deck, sea, HubWind()), [_alert("no_wind", text, effect=1.0)]
+    return case, [*_differences(deck, wind), *_small_grid(deck, wind)]
 
 
 def _small_grid(deck: Deck, wind: HubWind) -> Iterator[Alert]:
@@ -48,7 +54,10 @@ def _small_grid(deck: Deck, wind: HubWind) -> Iterator[Alert]:
         if wind.grid is not None:
             require_rotor_inside(wind.grid, deck.elastodyn.structure.rotor.diameter)
     except FormatError as error:
-        text = f"The deck's wind field gives the load case, but is too small to simulate: {error}."
+        text = (
+            f"OpenFAST cannot run this deck, because its wind field is too small: {error}. fowtio"
+            " takes only the wind's statistics from it, and is not affected."
+        )
         yield Alert(severity=WARNING, code="small_wind_field", message=text)
 
 
@@ -89,36 +98,53 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
     )
 
 
-def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
-    """Yield a sentence for each way in which the load case differs from the deck's simulation."""
+def _differences(deck: Deck, wind: HubWind) -> Iterator[Alert]:
+    """Yield a warning for each way in which the load case differs from the deck's simulation."""
     turbine = deck.condition
     state, pitch = turbine.state, turbine.held_pitch
     if wind.omitted:
-        yield f"Not modelled in the deck's wind file (WindType): {', '.join(wind.omitted)}."
+        yield _alert(
+            "wind_file",
+            "The wind loads lack these parts of the deck's wind file (WindType), which are not"
+            f" modelled: {', '.join(wind.omitted)}.",
+        )
     if turbine.fixed_speed and (not wind.speed or state == "idling"):
-        yield "The rotor is taken to be at rest, although RotSpeed is fixed and not zero (GenDOF)."
+        yield _alert(
+            "fixed_speed",
+            "The results lack the effects of the turning rotor. It is taken to be at rest,"
+            " although RotSpeed is fixed and not zero (GenDOF).",
+        )
     if not wind.speed:
         return
     if state == "parked" and pitch is None:
-        yield "The blades of the parked rotor stay at BlPitch(1), although PCMode controls them."
+        yield _alert(
+            "parked_pitch",
+            "The wind loads can differ from OpenFAST's, because the blades of the parked rotor"
+            " stay at BlPitch(1), although PCMode controls them.",
+        )
     if state == "operating" and pitch is not None and deck.has_controller:
-        yield (
-            "The blades are held (PCMode, TPCOn, TPitManS). The model's torque control uses their "
-            "true pitch, but a library may use its own command, which changes the rotor speed."
+        yield _alert(
+            "held_blades",
+            "The rotor speed can differ from OpenFAST's, because the blades are held (PCMode,"
+            " TPCOn, TPitManS). fowtio's torque control uses their true pitch, but a controller"
+            " library may use its own pitch command.",
         )
     if state == "idling" and pitch is not None and abs(degrees(pitch)) < _SLOW_IDLING:
-        yield (
-            f"The rotor turns freely at a fixed pitch of {degrees(pitch):g}° (GenDOF, CompServo, "
-            "TimGenOn, PCMode, BlPitch). It is taken to idle slowly, so its speed and loads differ."
+        yield _alert(
+            "free_rotor",
+            "Rotor speed and wind loads differ from OpenFAST's, because the rotor is taken to"
+            f" idle slowly. In the deck, it turns freely at a fixed pitch of {degrees(pitch):g}°"
+            " (GenDOF, CompServo, TimGenOn, PCMode, BlPitch).",
         )
 
 
-def _alert(message: str, effect: float | None = None) -> Alert:
+def _alert(kind: str, message: str, effect: float | None = None) -> Alert:
     """Return a warning about the load case "deck"; `effect` is the estimated relative error."""
     remedy = "Check the deck, or give the load case in a study."
     return Alert(
         severity=WARNING,
         code="deck_condition",
+        kind=kind,
         message=message,
         remedy=remedy,
         states=("deck",),

@@ -125,7 +125,10 @@ def _ambiguity_alerts(rows: Rows, entries: list[tuple[int, list[str], float]]) -
             yield _warning(text, "Write a wind speed as U=12. Other conditions need a table.")
     # The cells of an entry are its wind speed, then the classes of its row and column.
     if any("0" in cells[1:] for _, cells, _ in entries):
-        text = "A class of the scatter matrix is 0, but a single value is the middle of its class."
+        text = (
+            "The seas may be too low, because the scatter matrix has a class of 0. fowtio takes a"
+            " single value as the middle of its class."
+        )
         yield _warning(text, "If the values are the lower ends, write ranges such as 0-1.")
     total = sum(entry for _, _, entry in entries)
     if total < 98 and any(cell.endswith("%") for _, cells in rows for cell in cells[1:]):
@@ -147,7 +150,10 @@ def _conditional_alerts(entries: list[tuple[int, list[str], float]]) -> Iterator
         return
     for whole in (1, 100):
         if all(abs(total / whole - 1) < 0.02 for total in sums.values()):
-            text = f"Each matrix adds up to {whole}, so all wind speeds are equally frequent."
+            text = (
+                "All wind speeds are taken as equally frequent, because each matrix adds up to"
+                f" {whole}."
+            )
             yield _warning(text, "Multiply each matrix by the probability of its wind speed.")
 
 

@@ -263,7 +263,13 @@ def _compare_records(
             raise  # the other seeds can still be replayed
         text = f"only the prediction is compared, because {error}".rstrip(".")
         message = f"In load case {reference.case!r}, {text}."
-        alert = Alert(severity=WARNING, code="no_replay", message=message, states=(reference.case,))
+        alert = Alert(
+            severity=WARNING,
+            code="no_replay",
+            kind="failed",
+            message=message,
+            states=(reference.case,),
+        )
         comparison = _compare_statistics(prediction, reference, records, "replay", text)
         return replace(comparison, alerts=(alert,))
 

@@ -135,7 +135,11 @@ class StudyValidation:
         )
         alerts = concerning(ranked, (c.case for c in self.comparisons))
         left_out = (
-            Alert(severity=WARNING, code="not_compared", message=f"Not compared: {records}")
+            Alert(
+                severity=WARNING,
+                code="not_compared",
+                message=f"The verdict omits records that could not be compared: {records}",
+            )
             for records in self.not_compared
         )
         of_cases = (alert for comparison in self.comparisons for alert in comparison.alerts)

@@ -54,9 +54,10 @@ def with_wave_grid_check(
     alert = Alert(
         severity=WARNING,
         code="reference_data",
-        message=f"In {comparison.case!r}, the records of {first_few(shares)} agree in long waves,"
-        f" but have only {100 * min(shares.values()):.0f} % of the model's response to waves"
-        f" shorter than {_SHORT_WAVE * model.time_scale**2:.2g} m, as on a coarse wave grid.",
+        message=f"The records of {first_few(shares)} in {comparison.case!r} may come from too"
+        " coarse a wave grid. They agree with the model in long waves, but have only"
+        f" {100 * min(shares.values()):.0f} % of its response to waves shorter than"
+        f" {_SHORT_WAVE * model.time_scale**2:.2g} m.",
         remedy="Check NX and NY of SeaState, or keep the input files beside the records.",
         states=(comparison.case,),
         channels=tuple(shares),

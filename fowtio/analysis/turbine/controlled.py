@@ -8,6 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.alerts import note
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
@@ -141,8 +142,8 @@ class ControlledTurbine:
         matrices = operating_turbine(model.structure, model.tower_modes, rotor)
         if model.aerodynamics is not None and (tower := model.aerodynamics.tower) is not None:
             matrices = with_tower_drag(matrices, model.structure, tower, model.air_density)
-        note = held_note(Path(performance.source).name, speed, rotor.rotor_speed, rotor.pitch)
-        return TurbinePoint(matrices=matrices, notes=(note,))
+        held_at = held_note(Path(performance.source).name, speed, rotor.rotor_speed, rotor.pitch)
+        return TurbinePoint(matrices=matrices, notes=(held_at,))
 
     def rotor(self, model: Model) -> ControlledRotor:
         """Return rotor, drivetrain and controller for a closed-loop simulation."""
@@ -287,10 +288,11 @@ class _ClosedLoop:
             total_variance = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
             self.disk_wind_std = float(np.sqrt(max(total_variance - self.wind_std**2, 0.0)))
 
-        inflow = ", dynamic inflow" if self.rotor.inflow else ""
-        self.note = (
-            f"turbine at {self.speed:g} m/s in closed loop (thrust and torque from "
-            f"{Path(self.rotor.performance.source).name}{inflow})"
+        inflow = ", with dynamic inflow" if self.rotor.inflow else ""
+        self.note = note(
+            f"At {self.speed:g} m/s, the turbine operates in closed loop. Thrust and torque come"
+            f" from {Path(self.rotor.performance.source).name}{inflow}",
+            kind="closed_loop",
         )
 
     def first_estimate(self) -> TurbinePoint:
@@ -387,10 +389,12 @@ class _ClosedLoop:
         mean_speed = point.means[ROTOR_SIGNALS.index("rotor_speed")]
         rpm, table_rpm = np.array([mean_speed, passive.matrices.rotor_speed]) * 30 / np.pi
         if abs(rpm / table_rpm - 1) > _SAME_ROTOR_SPEED:
-            notes.append(
-                f"at {self.speed:g} m/s the controller holds {rpm:.3g} rpm, whereas the"
-                f" linearisations have {table_rpm:.3g} rpm, so the mean loads differ from theirs"
+            text = (
+                f"The mean loads at {self.speed:g} m/s differ from those in the linearisations,"
+                f" because the controller holds {rpm:.3g} rpm. The linearisations, interpolated to"
+                f" this wind speed, have {table_rpm:.3g} rpm"
             )
+            notes.append(note(text, kind="other_rotor_speed"))
 
         turbine, nacelle = turbine_with_signals(
             self.model.structure, passive.matrices, point.means, self.rotor.torque_ratio

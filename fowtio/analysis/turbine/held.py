@@ -7,7 +7,7 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
+from fowtio.alerts import WARNING, WARNING_EFFECT, Alert, note
 from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
@@ -73,12 +73,18 @@ def _force_alerts(wind_speed: float, of_blades: float, of_files: float) -> tuple
     """Warn if the mean wind loads [N] of the blade data and of the linearisation files differ."""
     if abs(of_blades - of_files) <= WARNING_EFFECT * abs(of_files):
         return ()
-    message = (
-        f"At {wind_speed:g} m/s the blade data give a mean wind load of {of_blades / 1e3:.0f} kN, "
-        f"but the linearisations give {of_files / 1e3:.0f} kN. The results have the former."
+    alert = Alert(
+        severity=WARNING,
+        code="linearisation",
+        kind="mean_wind_load",
+        message=f"The mean offset and heel at {wind_speed:g} m/s may be wrong, because the blade"
+        " data and the linearisations disagree. The results have the blade data's mean wind load"
+        f" of {of_blades / 1e3:.0f} kN, whereas the linearisations give {of_files / 1e3:.0f} kN.",
+        remedy="Check that AeroFile describes the linearised rotor, and linearise at this wind"
+        " speed.",
+        size=abs(of_blades - of_files),
     )
-    remedy = "Check that AeroFile is of the linearised rotor, and linearise at this wind speed."
-    return (Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy),)
+    return (alert,)
 
 
 def held_point(
@@ -98,16 +104,20 @@ def held_point(
     position = {**(position or {}), **held}
     turbine = aeroelastic_turbine(model, operation, settings, position, inflow=inflow)
     assert model.aerodynamics is not None
-    note = held_note(model.aerodynamics.name, operation.wind_speed, **held)
+    held_at = held_note(model.aerodynamics.name, operation.wind_speed, **held)
     linearise_at = partial(held_point, model, operation, settings, held, inflow, alerts)
     return TurbinePoint(
-        matrices=turbine.matrices, notes=(note, *alerts), mounted=turbine, linearise_at=linearise_at
+        matrices=turbine.matrices,
+        notes=(held_at, *alerts),
+        mounted=turbine,
+        linearise_at=linearise_at,
     )
 
 
-def held_note(source: str, wind_speed: float, rotor_speed: float, blade_pitch: float) -> str:
+def held_note(source: str, wind_speed: float, rotor_speed: float, blade_pitch: float) -> Alert:
     """Return the note on a turbine in open loop."""
-    return (
-        f"turbine at {wind_speed:g} m/s from {source} at {rotor_speed * 30 / np.pi:.2f} rpm, "
-        f"pitch {np.degrees(blade_pitch):.2f} deg, speed and pitch held"
+    return note(
+        f"At {wind_speed:g} m/s, the rotor is held at {rotor_speed * 30 / np.pi:.2f} rpm and a"
+        f" blade pitch of {np.degrees(blade_pitch):.2f}°. Its loads come from {source}",
+        kind="held_rotor",
     )

@@ -57,12 +57,12 @@ def _at_position(
         "blade_pitch": (operation.parked or model.standstill).blade_pitch,
     }
     turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor_state})
-    note: str | Alert = "parked turbine from the structural data, no air"
+    note: str | Alert = "in calm air, the turbine is parked and has no aerodynamic loads or damping"
     if turbine.air is not None:
         aerodynamics = turbine.air.aerodynamics
         source = "the generic rotor" if aerodynamics.is_generic else "AeroDyn's polars"
-        parts = "blades and tower" if aerodynamics.tower else "the blades, and none on the tower"
-        note = f"parked turbine in wind: loads of {source} on {parts}"
+        parts = "blades and tower" if aerodynamics.tower else "the blades, but not on the tower"
+        note = f"the wind loads of the parked turbine come from {source}, and act on {parts}"
     elif operation.wind_speed:
         note = _NO_WIND_LOADS
     return TurbinePoint(

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import WARNING, Alert, note
 from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import ALL_DOFS, NAME_ELASTODYN, Model
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -100,11 +100,11 @@ class TabulatedTurbine:
             matrices = interpolated_turbine([low, high], speed)
         except ValueError as error:
             raise ModelError(str(error)) from None
-        note = (
-            f"turbine at {speed:g} m/s interpolated linearly between its linearisations "
-            f"at {low.wind_speed:g} and {high.wind_speed:g} m/s"
+        text = (
+            f"At {speed:g} m/s, the turbine is interpolated linearly between its linearisations at"
+            f" {low.wind_speed:g} and {high.wind_speed:g} m/s"
         )
-        notes = (*points[0].notes, *points[1].notes, note)
+        notes = (*points[0].notes, *points[1].notes, note(text, kind="interpolated"))
         return replace(points[0], matrices=matrices, notes=notes)
 
     def neighbours(self, speed: float) -> list[TurbinePoint]:
@@ -166,19 +166,22 @@ class TabulatedTurbine:
         return replace(point, matrices=turbine, notes=notes)
 
 
-def _missing_motions(turbine: TurbineMatrices, dofs: Sequence[str]) -> str | Alert:
+def _missing_motions(turbine: TurbineMatrices, dofs: Sequence[str]) -> Alert:
     """Return a note on the motions that were not linearised; in wind it is a warning."""
-    names = ", ".join(dofs)
-    text = f"{turbine.source}: the files lack {names}, which are taken from the structure"
+    names, files = ", ".join(dofs), (turbine.source,)
     if turbine.wind_speed == 0:
-        return text
+        text = f"The linearisation lacks {names}, so their equations come from the structure"
+        return note(text, files=files)
     motions = tuple(f"Ptfm{dof.capitalize()}" for dof in dofs if dof in PLATFORM_DOFS)
     return Alert(
         severity=WARNING,
         code="missing_motions",
-        message=f"{text} without aerodynamic damping or loads. Their responses can be wrong by a"
-        " factor of ten or more.",
+        kind="in_wind",
+        message=f"The responses in {names} can be wrong by a factor of ten or more, because the"
+        " linearisation lacks these motions. Their equations come from the structure, without"
+        " aerodynamic damping or loads.",
         remedy="Linearise with these degrees of freedom, or set TurbineModel to blades.",
+        files=files,
         effect=_MISSING_MOTION_EFFECT if motions else None,
         channels=motions,
     )

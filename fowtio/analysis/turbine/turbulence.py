@@ -7,6 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.alerts import note
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
@@ -97,14 +98,14 @@ def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> 
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
 
-    note = (
-        f"thrust at {speed:g} m/s in turbulence of {std:.2f} m/s: slope {thrust.gain:.3f} of that "
-        f"in steady wind, mean {thrust.change / 1e3:+.1f} kN "
-        f"({path.name} at pitch {np.degrees(thrust.pitch):.2f} deg)"
+    text = (
+        f"At {speed:g} m/s, a turbulence of {std:.2f} m/s changes the mean thrust by"
+        f" {thrust.change / 1e3:+.1f} kN, and multiplies its slope by {thrust.gain:.3f}. This"
+        f" follows from {path.name} at a blade pitch of {np.degrees(thrust.pitch):.2f}°"
     )
     hub_surge = tower_top_motion(model.structure, turbine.dofs, rotor.apex)[surge]
     return replace(
         point,
         matrices=with_turbulent_thrust(turbine, thrust, hub_surge),
-        notes=(*point.notes, note),
+        notes=(*point.notes, note(text, kind="thrust_in_turbulence")),
     )

@@ -149,8 +149,8 @@ class NewStudy:
             yield Alert(
                 severity=WARNING,
                 code="margin",
-                message=f"The tower base of {diameter:.3g} m is wider than the"
-                f" member below it, which supports {width:.3g} m.",
+                message="The tower does not fit on the hull: its base has a diameter of"
+                f" {diameter:.3g} m, but the member below it supports only {width:.3g} m.",
                 remedy="Widen that member, or give a narrower tower in the table [tower].",
             )
 

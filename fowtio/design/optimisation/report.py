@@ -106,6 +106,9 @@ def _verdict_table(name: str, shown: Shown) -> Table:
     return replace(table, name=f"verdict_{name}", title=f"Stage {name}: design verdict in {count}")
 
 
+_OF_FREQUENCIES = ("frequency_grid", "unresolved_resonance", "sea_spectrum")
+
+
 def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
     """Return the alerts about the fatigue load cases, and about the design of each stage.
 
@@ -131,10 +134,11 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             of_run = [*all_alerts(design.model, design.analyse(cases))]
         for alert in of_run:
             remedy = alert.remedy
-            if "FreqFile" in remedy and design.settings.frequencies:
+            if alert.code in _OF_FREQUENCIES and design.settings.frequencies:
                 remedy = "If these channels matter, extend or refine the bands of FREQUENCIES."
             if alert.severity != INFO:
-                alerts.append(replace(alert, message=prefix + alert.message, remedy=remedy))
+                kind, message = alert.kind and f"{alert.kind}_of_{name}", prefix + alert.message
+                alerts.append(replace(alert, kind=kind, message=message, remedy=remedy))
 
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
     alerts.sort(key=lambda alert: alert.code != "margin")
@@ -144,7 +148,10 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
 def _verdict_alerts(shown: Shown) -> Iterator[Alert]:
     """Yield the warnings that the design fails, and that its controller has little margin."""
     if shown.verification and (study := shown.verification.study).margin < LEAST_MARGIN:
-        message = f"The speed loop is unstable or nearly so. {study.note}"
+        message = (
+            "The design's results in wind are unreliable, because its speed loop is unstable or"
+            f" nearly so. {study.note}"
+        )
         remedy = "Let optimise tune the controller, or try other gains with fowtio tune."
         yield Alert(severity=WARNING, code="margin", message=message, remedy=remedy)
     if shown.verdict.result == FAILED:

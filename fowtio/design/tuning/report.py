@@ -218,8 +218,9 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="margin",
-            message=f"{_least_stable_loop(trial)} The required margin is {tuning.margin:g}.",
-            remedy="The margin binds: no trial reaches it. Add damping to the mode of this period."
+            message=f"The controller is too close to instability. {_least_stable_loop(trial)} The"
+            f" required margin is {tuning.margin:g}.",
+            remedy="No gains of the search reach it. Add damping to the mode of this period."
             if tuning.trials
             else "Lower the gains, or search for them.",
         )
@@ -234,9 +235,10 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="overspeed",
-            message=f"At {trial.fastest_case.wind_speed:g} m/s {_rotor_speed(trial)}, "
+            message=f"The rotor is too fast. At {trial.fastest_case.wind_speed:g} m/s"
+            f" {_rotor_speed(trial)}, "
             f"and the limit is {tuning.overspeed:g}.",
-            remedy=f"The overspeed binds: the lowest of any trial, whatever its margin, is "
+            remedy=f"The lowest overspeed of all gains that were tried, whatever their margin, is "
             f"{least:.3f}. Allow more with --overspeed, or require less with --margin."
             if tuning.trials
             else "Raise zeta, or let fowtio tune search for the gains.",
@@ -248,8 +250,8 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="gain_sign",
-            message=f"PC_GS_KP changes its sign at a blade pitch of {angle:.1f}°. From there on, "
-            "the controller first lowers the blade pitch when the rotor accelerates.",
+            message=f"Above a blade pitch of {angle:.1f}°, the controller first lowers the pitch"
+            " when the rotor accelerates, because the gain PC_GS_KP changes its sign there.",
             remedy="Raise zeta, or let fowtio tune search for the gains.",
         )
 

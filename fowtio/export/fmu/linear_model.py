@@ -330,9 +330,9 @@ def _wind_speed_alerts(unsolved: Sequence[str], unstable: Sequence[str]) -> Iter
         yield Alert(
             severity=WARNING,
             code="fmu_unstable",
-            message=f"A mode has negative damping at {', '.join(unstable)} m/s. Near these wind"
-            " speeds, the FMU can oscillate by itself, and its loads are uncertain.",
-            remedy="fowtio modes names the mode at each of these wind speeds.",
+            message=f"The FMU can oscillate by itself near {', '.join(unstable)} m/s, and its"
+            " loads there are uncertain, because a mode has negative damping.",
+            remedy="To see which mode it is, run fowtio modes at these wind speeds.",
         )
 
 

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from fowtio.alerts import Alert, severity_of
+from fowtio.alerts import Alert, severity_of, with_count
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.trials.bench import TOLERANCE
 from fowtio.export.state_space.check import UNDAMPED, beside_resonances, undamped_frequencies
-from fowtio.report.quantities import compared_channels
+from fowtio.report.quantities import channel_phrase, compared_channels
 from model.frequencies import integration_weights
 from model.loads.channels import spectra_by_cause
 from model.loads.fatigue import wohler_exponents
@@ -46,14 +46,18 @@ def unreached_alerts(linearised: Linearised) -> Iterator[Alert]:
         shares = {channels.names[c]: float(1 - np.min(after[:, c] / before[:, c])) for c in moving}
         names = sorted((n for n in shares if shares[n] > TOLERANCE), key=lambda n: -shares[n])
         if names:
-            listed = ", ".join(f"{name} {100 * shares[name]:.0f} %" for name in names[:_LISTED])
+            listed = ", ".join(
+                f"{channel_phrase(name)} by {100 * shares[name]:.0f} %" for name in names[:_LISTED]
+            )
             yield Alert(
                 severity=severity_of(shares[names[0]]),
-                effect=shares[names[0]],
                 code="fmu_omission",
-                message=f"The FMU and its trials omit {part}. In fowtio run, this part exceeds "
-                f"{100 * TOLERANCE:g} % of σ or the DEL in {len(names)} channels: {listed}.",
+                message="The FMU underestimates the standard deviation or the fatigue load of"
+                f" {with_count(len(names), 'channel')} by more than {100 * TOLERANCE:g} %,"
+                f" compared with fowtio run: {listed}. It omits {part}, and so do its self-tests.",
                 remedy=remedy,
+                effect=shares[names[0]],
+                channels=tuple(names),
             )
 
     undamped = undamped_frequencies(linearised.spaces[linearised.case_index].a, omega[[0, -1]])

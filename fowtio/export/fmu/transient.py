@@ -27,9 +27,11 @@ def transient_alerts(linearised: Linearised, description: Description) -> Iterat
         yield Alert(
             severity=WARNING,
             code="fmu_transient",
-            message="The start of the waves excites a lightly damped mode, which takes up to"
-            f" {duration / 3600:.1f} hours to decay. Until then, σ can be too high.",
-            remedy="Discard the start until σ no longer changes, or take σ from fowtio run.",
+            message="The FMU's standard deviations can be too high for up to"
+            f" {duration / 3600:.1f} hours, because the start of the waves excites a lightly"
+            " damped mode that decays slowly.",
+            remedy="Discard the start until the standard deviations no longer change, or take"
+            " them from fowtio run.",
         )
 
 

@@ -13,7 +13,7 @@ from fowtio.export.state_space.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED
 from fowtio.export.state_space.fit import separation
 from fowtio.export.state_space.loops import operates
 from fowtio.export.state_space.model import LinearModel
-from fowtio.report.quantities import compared_channels
+from fowtio.report.quantities import channel_phrase, compared_channels
 from model.dynamics.modes import DRIFT
 from model.environment.sea import moments
 from model.turbine.control.tangent import CONTROLS
@@ -30,8 +30,9 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
         yield Alert(
             severity=WARNING,
             code="state_space_undamped",
-            message=f"The modes at {hertz} Hz have less than {100 * UNDAMPED:g} % of critical "
-            f"damping. The state space is not checked within {100 * AROUND_UNDAMPED:g} % of them.",
+            message=f"The state space is not checked within {100 * AROUND_UNDAMPED:g} % of the"
+            f" modes at {hertz} Hz, because they have less than {100 * UNDAMPED:g} % of critical"
+            " damping.",
             remedy="Add the damping that the structure has, for example with AddBLin.",
         )
     if check.passed:
@@ -118,8 +119,13 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
     changes = _std_changes(model, result) if waves and model.controller is None else {}
     if changes:
         names = sorted(changes, key=lambda name: -abs(changes[name]))[:_LISTED]
-        listed = ", ".join(f"{name} {100 * changes[name]:+.1f} %" for name in names)
-        text += f" The standard deviations that differ most from the load case are {listed}."
+        listed = ", ".join(
+            f"{channel_phrase(name)} by {100 * changes[name]:+.1f} %" for name in names
+        )
+        text = (
+            "The state space's standard deviations differ from those of fowtio run, most in"
+            f" {listed}. {text}"
+        )
         severity = severity_of(abs(changes[names[0]]))
     remedy = "Take design loads from fowtio run."
     yield Alert(severity=severity, code="state_space_omission", message=text, remedy=remedy)

@@ -43,8 +43,8 @@ def length_alerts(years: float, return_period: float) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="short_record",
-            message=f"The record covers only {years:.2f} years. The {return_period:g}-year values"
-            " depend on its few storms, and may be much too high or too low.",
+            message=f"The {return_period:g}-year values may be much too high or too low, because"
+            f" they depend on the few storms of a record of only {years:.2f} years.",
             remedy=f"For a design, use whole years, at least {np.ceil(needed):g}.",
         )
 
@@ -77,7 +77,8 @@ def fit_alerts(
             yield Alert(
                 severity=WARNING,
                 code="metocean_fit",
-                message=f"The fitted {_WORDS[name]} contradicts the record: {'; '.join(findings)}.",
+                message=f"The design sea states may be wrong, because the fitted {_WORDS[name]}"
+                f" contradicts the record: {'; '.join(findings)}.",
                 remedy="Check the record for faulty values, and the quantile plot of fowtio"
                 " contour. Add the storms that the fit misses as load cases.",
             )

@@ -55,7 +55,8 @@ def assumed_period_alert(record: Metocean) -> Alert:
     return Alert(
         severity=WARNING,
         code="assumed_period",
-        message="The record has no wave period. Tp follows from Hs as in the wind seas of FINO 1 in"
-        " the North Sea. Ocean swell is missing, and all wave loads depend on this assumption.",
+        message="All wave loads rest on an assumption, because the record has no wave period. Tp"
+        " follows from Hs as in the wind seas of FINO 1 in the North Sea, so ocean swell is"
+        " missing.",
         remedy="Add a column Tp, Tz, Tm01 or Te.",
     )

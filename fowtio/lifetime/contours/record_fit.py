@@ -24,17 +24,17 @@ MIN_SAMPLES = 500
 _UNKNOWN_DEPENDENCE = Alert(
     severity=WARNING,
     code="assumed_wind",
-    message="The record has no wind. The severe sea at every wind speed is therefore the highest"
-    " sea of the return period, which is conservative (IEC 61400-3-1). For fatigue, wind speed and"
-    " Hs of equal probability of exceedance occur together. The extreme wind of the Weibull"
-    " distribution may be too low.",
+    message="The extreme wind may be too low, and the loads in operation too high, because the"
+    " record has no wind. The extreme wind comes from the Weibull distribution. The severe sea at"
+    " every wind speed is the highest sea of the return period (IEC 61400-3-1). For fatigue, each"
+    " wind speed is paired with the Hs that is exceeded equally often.",
     remedy="Set WindClass in the site file, or use a record with wind.",
 )
 _ONE_HOUR = Alert(
     severity=WARNING,
     code="site_duration",
-    message="The record has no time step. Each row is taken as a sea state of one hour; with longer"
-    " states, the values of a return period are somewhat lower.",
+    message="The values of a return period may be somewhat too high, because the record has no"
+    " time step. Each row is taken as a sea state of one hour.",
     remedy="Add a column Time, or change StateDuration in the site file.",
 )
 
@@ -166,7 +166,10 @@ def site_of_record(
         wind_height = hub_height
     elif not wind_height:
         wind_height = Site.wind_height
-        text = f"The column {wind_column!r} names no height, and is taken as the wind at 10 m."
+        text = (
+            f"The wind speeds at the hub may be wrong, because the column {wind_column!r} names no"
+            " height. It is taken as the wind at 10 m."
+        )
         remedy = "Give its height with --wind-height."
         assumptions.append(
             Alert(severity=WARNING, code="assumed_wind", message=text, remedy=remedy)

@@ -68,9 +68,10 @@ def missing_design_cases(loads: LoadTable, design: DesignLoads) -> Iterator[Aler
             yield Alert(
                 severity=WARNING,
                 code="missing_design_case",
-                message=f"Fatigue load cases exceed the design load cases in {first_few(governed)},"
-                f" and govern with the factor {NORMAL:g}. {missing} missing, and will be more"
-                " severe.",
+                kind="operating" if operates else "parked",
+                message=f"The design extremes of {first_few(governed)} are too low, because"
+                f" {missing} missing. Fatigue load cases govern instead, with the safety factor"
+                f" {NORMAL:g}.",
                 remedy="Add these load cases with a Safety, or use a site.",
                 states=tuple(dict.fromkeys(case.name for case in governed.values())),
             )

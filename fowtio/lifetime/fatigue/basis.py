@@ -73,12 +73,15 @@ def extremes_doubt(loads: LoadTable) -> str:
     return ""
 
 
-def no_verdict(code: str, reason: str, remedy: str, cases: Iterable[LoadCase] = ()) -> Alert:
-    """Return the warning that the fatigue verdict is withheld for a reason."""
+def no_verdict(
+    code: str, kind: str, reason: str, remedy: str, cases: Iterable[LoadCase] = ()
+) -> Alert:
+    """Return the warning that the fatigue verdict is withheld; the `reason` is a clause."""
     return Alert(
         severity=WARNING,
         code=code,
-        message=f"{reason}, so there is no fatigue verdict.",
+        kind=kind,
+        message=f"There is no fatigue verdict, because {reason}.",
         remedy=remedy,
         states=tuple(case.name for case in cases),
     )
@@ -110,7 +113,9 @@ def _hours_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
         )
     if hours < year:
         remedy += " If the load cases come from a hindcast, use a record of at least one year."
-    yield no_verdict("fatigue_hours", f"Hours add up to {hours:g}, but a year has {year:g}", remedy)
+    yield no_verdict(
+        "fatigue_hours", "sum", f"the Hours add up to {hours:g}, but a year has {year:g}", remedy
+    )
 
 
 def _turbulence_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
@@ -124,19 +129,23 @@ def _turbulence_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     intensity = {case: turbulence_intensity(case, ModelOptions()) for case in windy}
     steady = [case for case in windy if not intensity[case]]
     if steady:
-        yield no_verdict(code, f"There is no turbulence in {listed_cases(steady)}", remedy, steady)
+        yield no_verdict(
+            code, "none", f"there is no turbulence in {listed_cases(steady)}", remedy, steady
+        )
     weak = [case for case in windy if 0 < intensity[case] <= MAX_MISREAD_INTENSITY]
     if weak:
         largest = 100 * max(intensity[case] for case in weak)
-        reason = f"The turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
-        yield no_verdict(code, reason, remedy, weak)
+        reason = f"the turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
+        yield no_verdict(code, "weak", reason, remedy, weak)
     if windy and not steady and not weak:
         mean = np.average(
             [intensity[case] for case in windy], weights=[case.hours for case in windy]
         )
         if mean < MIN_MEAN_INTENSITY:
-            reason = f"The mean turbulence intensity is only {100 * mean:.2g} %"
-            yield no_verdict(code, reason, f"{remedy} It is not the standard deviation in m/s.")
+            reason = f"the mean turbulence intensity is only {100 * mean:.2g} %"
+            yield no_verdict(
+                code, "mean", reason, f"{remedy} It is not the standard deviation in m/s."
+            )
 
 
 def _inactivity_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
@@ -147,20 +156,25 @@ def _inactivity_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
         for case in cases
         if all(sea.kind == "still" or sea.significant_height == 0 for sea in case.seas)
     ]
-    for inactive, text, remedy in (
-        (stopped, "The turbine does not operate", f"Check WindSpeed and Turbine; {_WEIBULL}"),
-        (without_waves, "There are no waves", "Check the columns Hs and Spectrum."),
+    for kind, inactive, text, remedy in (
+        (
+            "stopped",
+            stopped,
+            "the turbine does not operate",
+            f"Check WindSpeed and Turbine; {_WEIBULL}",
+        ),
+        ("no_waves", without_waves, "there are no waves", "Check the columns Hs and Spectrum."),
     ):
         fraction = total_hours(inactive) / total_hours(cases)
         if fraction > MAX_INACTIVE:
             reason = f"{text} in {100 * fraction:.0f} % of the hours"
-            yield no_verdict("fatigue_conditions", reason, remedy, inactive)
+            yield no_verdict("fatigue_conditions", kind, reason, remedy, inactive)
 
 
 def _single_wind_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     """Object to one operating wind speed: the life changes several times over with its choice."""
     speeds = {case.wind_speed for case in cases if case.parked is None} - {0.0}
     if len(speeds) == 1:
-        reason = f"The turbine operates at only one wind speed, {speeds.pop():g} m/s"
+        reason = f"the turbine operates at only one wind speed, {speeds.pop():g} m/s"
         remedy = f"Give load cases from cut-in to cut-out; {_WEIBULL}"
-        yield no_verdict("fatigue_wind", reason, remedy)
+        yield no_verdict("fatigue_wind", "one_speed", reason, remedy)

@@ -40,10 +40,16 @@ def doubtful_values(record: Metocean) -> Iterator[Alert]:
             # Radians that were read as degrees span at most 2π degrees.
             spread = np.ptp(np.angle(np.exp(1j * (values - values[0])), deg=True))
             if 1 < spread < 2 * np.pi + 0.01 and len(np.unique(values)) > 10:
-                text = f"The directions of {name!r} differ by only {spread:.1f}°."
+                text = (
+                    f"The directions of {name!r} may be misread, because they differ by only"
+                    f" {spread:.1f}°."
+                )
                 yield _warning(text, "If they are radians, write [rad] in the heading.")
         if values.mean() > MAX_MEANS.get(quantity, np.inf):
-            text = f"The mean of {name!r} is {values.mean():.1f} m/s."
+            text = (
+                f"The unit of {name!r} may be misread, because its mean of {values.mean():.1f} m/s"
+                " is unusually high."
+            )
             yield _warning(text, "If the unit is another, write it in the heading.")
         if quantity in MAX_JUMPS:
             yield from _fill_value_alerts(name, record.time[valid], values, *MAX_JUMPS[quantity])
@@ -60,12 +66,17 @@ def _fill_value_alerts(
     if jumps.any():
         first = np.datetime_as_string(time[jumps.argmax() + 1], "m")
         yield _warning(
-            f"{name!r} changes by more than {limit:g} {unit} from one row to the next "
+            f"The column {name!r} may contain wrong values, because it changes by more than"
+            f" {limit:g} {unit} from one row to the next "
             f"{with_count(int(jumps.sum()), 'time')}, first at {first}.",
             remedy,
         )
     if (zeros := np.mean(values == 0)) > MAX_ZEROS:
-        yield _warning(f"{name!r} is exactly 0 in {100 * zeros:.0f} % of the rows.", remedy)
+        yield _warning(
+            f"The column {name!r} may contain wrong values, because it is exactly 0 in"
+            f" {100 * zeros:.0f} % of the rows.",
+            remedy,
+        )
 
 
 def _against_wind(record: Metocean, name: str, heading: np.ndarray) -> Iterator[Alert]:
@@ -76,7 +87,8 @@ def _against_wind(record: Metocean, name: str, heading: np.ndarray) -> Iterator[
         # `against` is the fraction of these rows with more than 90° between waves and wind.
         if len(cosine) >= _MIN_ROWS and (against := np.mean(cosine < 0)) > 2 / 3:
             yield _warning(
-                f"The waves of {name!r} run against the wind in {100 * against:.0f} % of the rows"
+                f"The directions may be reversed, because the waves of {name!r} run against the"
+                f" wind in {100 * against:.0f} % of the rows"
                 f" with more than {STRONG_WIND:g} m/s.",
                 "If one of the directions is that of propagation, write 'to' in its heading.",
             )

@@ -43,9 +43,9 @@ _PARTS = ("height", "period")
 _PAIRED_WIND = Alert(
     severity=WARNING,
     code="assumed_wind",
-    message="The record has no wind. Each row has the wind speed of the Weibull distribution that"
-    " is exceeded as often as its Hs. High seas at rated wind speed or in a calm are thus missing"
-    " from the fatigue damage and the long-term extremes.",
+    message="The fatigue damage and the long-term extremes lack high seas at rated wind speed or"
+    " in a calm, because the record has no wind. Each row gets the wind speed of the Weibull"
+    " distribution that is exceeded as often as its Hs.",
     remedy="Add severe sea states as a second --cases, or use a record with wind.",
 )
 
@@ -320,7 +320,10 @@ def _wind_sea_and_swell(
         expected = np.nansum(total_height * has_both)
         ratio = np.nansum(np.hypot(*heights)) / expected if expected else 1.0
         if abs(ratio - 1) > MAX_MISMATCH:
-            text = f"Wind sea and swell together have {100 * ratio:.0f} % of the total Hs."
+            text = (
+                "The wave loads may be wrong, because wind sea and swell together have"
+                f" {100 * ratio:.0f} % of the record's total Hs."
+            )
             remedy = "Remove their columns to use the total sea."
             alerts.append(hindcast_alert(text, remedy, WARNING))
     return np.transpose(heights), np.transpose(periods), headings
@@ -367,10 +370,11 @@ def _wind(
         return speed, np.minimum(values["wind_deviation"] / np.maximum(speed, CALM), 1.0)
     if conditions.turbulence is None:
         text = (
-            f"The record has no turbulence; IEC class {Site.turbulence} is assumed. The next class"
-            " changes the loads of the wind by 14 %, and their damage by more."
+            "The wind loads rest on an assumption, because the record has no turbulence. fowtio"
+            f" takes IEC class {Site.turbulence}; the next class changes these loads by 14 %, and"
+            " their damage by more."
         )
-        alerts.append(hindcast_alert(text, "Give the site's with --turbulence.", WARNING))
+        alerts.append(hindcast_alert(text, "Give the site's class with --turbulence.", WARNING))
     return speed, Site.turbulence if conditions.turbulence is None else conditions.turbulence
 
 
@@ -381,7 +385,10 @@ def _to_hub(
     column = record.column_name("wind_speed")
     height = conditions.wind_height or measurement_height(column)
     if not height and "hub" not in column.lower():
-        text = f"The column {column!r} names no height, and is taken as the wind at the hub."
+        text = (
+            f"The wind speeds may be too low, because the column {column!r} names no height. It is"
+            " taken as the wind at the hub."
+        )
         alerts.append(hindcast_alert(text, "Give its height with --wind-height.", WARNING))
     factor = 1 / wind_factor(height or hub_height, hub_height, conditions.shear)
     alerts.append(
@@ -479,7 +486,8 @@ def _season_alerts(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
     if abs(ratio - 1).max() > MAX_SEASONAL:
         rare, frequent = (calendar.month_name[k + 1] for k in (ratio.argmin(), ratio.argmax()))
         yield hindcast_alert(
-            f"The seasons are weighted unevenly: {rare} has {ratio.min():.2f} and {frequent}"
+            f"The fatigue damage may be biased, because the seasons are weighted unevenly: {rare}"
+            f" has {ratio.min():.2f} and {frequent}"
             f" {ratio.max():.2f} times the mean time of a month.",
             "Use whole years without long gaps.",
             WARNING,

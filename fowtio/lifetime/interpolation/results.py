@@ -161,7 +161,8 @@ class Sampler:
             yield _alert(f"{text} Alerts concern the solved rows only.")
         if unsolvable:
             text = (
-                f"By the sample, rows with about {100 * unsolvable:.2g} % of the time would fail."
+                "The damage is uncertain, because some solved rows have failed. Such rows make up"
+                f" an estimated {100 * unsolvable:.2g} % of the time."
             )
             yield _alert(text, WARNING, "The rows that were not tried have interpolated loads.")
 

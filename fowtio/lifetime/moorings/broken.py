@@ -38,8 +38,9 @@ MAX_TURNS = 4  # of the axes
 _HELD = Alert(
     severity=WARNING,
     code="broken_line_heading",
-    message="The heading is held at its static value, because the remaining lines do not keep it "
-    "against loads that turn with the floater.",
+    kind="held",
+    message="The offsets and tensions are uncertain, because the remaining lines do not keep the"
+    " floater's heading. fowtio holds the heading at its static value.",
     remedy="The floater may swing slowly about its anchors; simulate this in the time domain.",
 )
 _EXPECTED = (

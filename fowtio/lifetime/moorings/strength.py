@@ -152,8 +152,9 @@ def strength_alerts(system: MooringSystem, rows: Sequence[LineSpecification]) ->
     alert = Alert(
         severity=WARNING,
         code="line_properties",
-        message="Table LINE STRENGTH gives a diameter or an MBL that is too large for the mass in"
-        f" the mooring file. That value is not used for these lines: {names}.",
+        message=f"The checks of lines {names} use a lower strength than table LINE STRENGTH gives,"
+        " because its diameter or breaking load (MBL) is too large for the mass in the mooring"
+        " file.",
         remedy="Update the table, or confirm its values with --strength.",
     )
     return (alert,) if names else ()

@@ -2,22 +2,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import (
-    INFO,
-    WARNING,
-    Alert,
-    notes_of,
-    seriousness,
-    similar,
-    with_count,
-    without_values,
-)
+from fowtio.alerts import INFO, WARNING, Alert, similar, with_count, worst_of
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.verdict.results import LifetimeLoads
@@ -62,13 +52,9 @@ def _case_alerts(study: LifetimeLoads) -> list[Alert]:
     """Return the warnings and errors of the load cases, and the further alerts of broken lines."""
     case_alerts = [alert for alert in study.loads.alerts if alert.severity != INFO]
     if study.moorings is not None:
-        # Add what is new with a broken line. These messages begin with "Without line n: ".
-        known = {(alert.code, without_values(alert.message)) for alert in case_alerts}
-        case_alerts += [
-            alert
-            for alert in study.moorings.broken_alerts
-            if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
-        ]
+        known = {(alert.code, alert.kind) for alert in case_alerts}
+        broken_alerts = study.moorings.broken_alerts
+        case_alerts += [alert for alert in broken_alerts if (alert.code, alert.kind) not in known]
     return case_alerts
 
 
@@ -87,13 +73,11 @@ def _minor_damage_shares(study: LifetimeLoads, governing: dict[str, LoadCase]) -
 
 
 def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
-    """Return the first of the notes that differ only in their numbers, and how many there are."""
-    groups = defaultdict(list)
-    for note in notes_of(alerts):
-        groups[without_values(note)].append(note)
+    """Return the first of each group of `similar` notes, and how many others it has."""
+    notes = (alert for alert in alerts if alert.severity == INFO)
     return tuple(
-        first if not more else f"{first} ({with_count(len(more), 'further note')} like this one)"
-        for first, *more in groups.values()
+        f"{first} ({with_count(len(more), 'further note')} like this one)" if more else str(first)
+        for first, *more in similar(notes)
     )
 
 
@@ -106,27 +90,38 @@ def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
         unsafe_factors.append("capacity_factor")
     unsafe_entries = (value for value in DESIGN_BASIS if value.key in unsafe_factors)
     causes = [f"{value.name} is {getattr(settings, value.key)}" for value in unsafe_entries]
-    reduced = [case for case in cases if 0 < case.safety < 1]
-    if reduced:
+    if reduced := [case for case in cases if 0 < case.safety < 1]:
         causes.append(f"Safety is below 1 in {listed_cases(reduced)}")
     for cause in causes:
-        text = f"{cause}, which reduces design loads or utilisations."
-        remedy = "Give whole factors of 1 or more, and a capacity factor of 1 or less."
-        yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
+        yield Alert(
+            severity=WARNING,
+            code="safety_factor",
+            message=f"Design loads or utilisations are too low, because {cause}.",
+            remedy="Give the whole safety factors, which are 1 or more, and a capacity factor of"
+            " 1 or less.",
+        )
 
     # `has_verdict` means that the load cases describe a lifetime, so fatigue lives are reported.
     if study.has_verdict and (cause := study.missing_resonance):
-        text = f"{cause}, so its resonance does no damage and its fatigue life is too long."
-        remedy = "Set DOFs to 7 or more, and FreqMax above the tower mode."
-        yield Alert(severity=WARNING, code="fatigue_assumption", message=text, remedy=remedy)
+        yield Alert(
+            severity=WARNING,
+            code="fatigue_assumption",
+            message="The tower's fatigue life is too long, because it lacks the damage from the"
+            f" tower's resonance. {cause}.",
+            remedy="Set DOFs to 7 or more, and FreqMax above the tower mode.",
+        )
     if study.has_verdict and (unused := [c for c in cases if not c.hours and not c.safety]):
-        text = f"The fatigue omits {listed_cases(unused)}, with neither Hours nor Safety."
-        remedy = "Give Hours or Safety, or remove the rows."
-        yield Alert(severity=WARNING, code="fatigue_assumption", message=text, remedy=remedy)
+        yield Alert(
+            severity=WARNING,
+            code="fatigue_assumption",
+            message=f"The fatigue damage omits {listed_cases(unused)}, because neither Hours nor"
+            " Safety is given there.",
+            remedy="Give Hours or Safety, or remove the rows.",
+        )
 
 
 def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:
-    """Merge alerts that differ only in names and numbers into one with all their load cases.
+    """Merge `similar` alerts into one with all their load cases.
 
     An alert's `states` are the names of its load cases. The worst alert of a `governing` load case
     is preferred, and its message then says how many of these are affected.
@@ -135,7 +130,7 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
         names = tuple(dict.fromkeys(name for alert in group for name in alert.states))
         governing_names = [name for name in names if name in governing]
         candidates = [a for a in group if set(a.states) & governing.keys()] or group
-        worst = max(candidates, key=seriousness)
+        worst = worst_of(candidates)
         if not governing_names:
             yield replace(worst, states=names)
         else:

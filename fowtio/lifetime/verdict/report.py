@@ -37,7 +37,7 @@ from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS
-from fowtio.report.table import Table, table_of, without_options
+from fowtio.report.table import Table, table_of
 from fowtio.results.inputs import input_files
 from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
 from fowtio.results.tables import assumptions, method_assumptions, settings_table, tower_moments
@@ -213,7 +213,7 @@ def _sections(
     site_notes = (
         a.message for a in study.site_alerts if a.severity == INFO and a.code not in file_codes
     )
-    notes = [*filter(None, map(without_options, dict.fromkeys(site_notes))), _METHOD]
+    notes = [*dict.fromkeys(site_notes), _METHOD]
     # Assumptions about the method go into a folded table instead of the list.
     details = method_assumptions(study.loads.model.options, study.loads.cases)
     notes += [text for text in assumed if text not in details]

@@ -181,7 +181,7 @@ def _with_failure(loads: LoadTable, case: LoadCase, reason: str) -> LoadTable:
     alert = Alert(
         severity=WARNING,
         code=FAILED_SIMULATION,
-        message=f"The simulation settles nothing, because {reason.rstrip('.')}.",
+        message=f"The verdict does not use the simulation, because {reason.rstrip('.')}.",
         remedy="Simulate the load case with fowtio openfast.",
         states=(case.name,),
     )

@@ -429,10 +429,13 @@ def _alerts(
             yield Alert(
                 severity=WARNING,
                 code="trim",
-                message=f"The trim at {point.trim.wind_speed:g} m/s did not converge: its residual "
-                f"is {point.trim.residual:.1f} times the tolerance.",
+                kind="residual",
+                message=f"The linearisation at {point.trim.wind_speed:g} m/s may be wrong, because"
+                " the turbine did not reach a steady state. The residual of the trim is"
+                f" {point.trim.residual:.1f} times the tolerance.",
                 remedy=f"Inspect the time series {point.deck.with_suffix('.out')}. If the rotor "
                 "speed drifts, use --fixed-speed; if the floater drifts, use --system turbine.",
+                size=point.trim.residual,
             )
 
     # A stored wind speed is stale if it was made with other values of these inputs.

@@ -261,59 +261,96 @@ def _second_order(
 def _alerts(point: AveragedPoint, record: Linearisation) -> Iterator[Alert]:
     """Yield the alerts of an averaged operating point; `record` is one of its original azimuths."""
     turning = abs(record.rotor_speed) > STANDSTILL
-    for code, message, remedy in (
-        *(_averaging_warnings(point, record) if turning else ()),
-        *_instability_warnings(point),
-    ):
-        yield Alert(severity=WARNING, code=code, message=f"{point.label}: {message}", remedy=remedy)
+    if turning:
+        yield from _averaging_warnings(point, record)
+    yield from _instability_warnings(point)
     # D is (outputs, inputs), so its shape counts the signals before and after the transformation.
     if lost := sum(record.D.shape) - sum(point.state_space.D.shape):
-        text = f"Left out because only some blades have them: {with_count(lost, 'signal')}."
+        text = f"The averaged model lacks {with_count(lost, 'signal')} that only some blades have."
         yield Alert(severity=INFO, code="assumption", message=text)
 
 
-def _averaging_warnings(
-    point: AveragedPoint, record: Linearisation
-) -> Iterator[tuple[str, str, str]]:
-    """Yield code, message and remedy for each reason to doubt the average of a turning rotor."""
+def _warning(
+    point: AveragedPoint, code: str, kind: str, message: str, remedy: str, size: float = 0.0
+) -> Alert:
+    return Alert(
+        severity=WARNING,
+        code=code,
+        kind=kind,
+        message=f"{point.label}: {message}",
+        remedy=remedy,
+        size=float(size),
+    )
+
+
+def _averaging_warnings(point: AveragedPoint, record: Linearisation) -> Iterator[Alert]:
+    """Yield a warning for each reason to doubt the average of a turning rotor."""
     _, remaining = transformation.azimuth_weights(point.azimuths, point.blades)
     if remaining > _MAX_HARMONIC:
-        yield (
+        yield _warning(
+            point,
             "azimuths",
-            f"the average of {with_count(len(point.azimuths), 'azimuth')} retains "
-            f"{100 * remaining:.0f} % of the {point.blades}P variation.",
+            "remaining",
+            "the modes are inaccurate, because the average of"
+            f" {with_count(len(point.azimuths), 'azimuth')} retains {100 * remaining:.0f} % of the"
+            f" {point.blades}P variation.",
             "Linearise at four or more equally spaced azimuths.",
+            remaining,
         )
     if _spurious_azimuth(point.state_space).any():
-        text = "the averaged torque depends on the azimuth; the modes omit this column of A."
-        yield "periodicity", text, "Remove the azimuth state from A before designing a controller."
+        yield _warning(
+            point,
+            "periodicity",
+            "azimuth_state",
+            "the averaged matrix A makes the torque depend on the azimuth, which is spurious. The"
+            " modes omit this column of A.",
+            "Remove the azimuth state from A before you design a controller.",
+        )
     is_beamdyn_state = [name.startswith("BD") for name in record.state_names]
     if record.state_rotating[is_beamdyn_state].any():
-        yield (
+        yield _warning(
+            point,
             "beamdyn_states",
-            "OpenFAST 5.0 marks BeamDyn's states as rotating, but writes their matrices in a frozen"
-            " frame (its issue 3394). Frequencies then fall with the rotor speed, that of the"
-            " tower's side-side mode by 2 to 8 % at rated speed.",
+            "frozen_frame",
+            "the frequencies are too low, by 2 to 8 % for the tower's side-side mode at rated"
+            " speed. OpenFAST 5.0 marks BeamDyn's states as rotating, but writes their matrices"
+            " in a frozen frame (its issue 3394).",
             "Check the modes against those at standstill, or with CompElast 1.",
+            abs(record.rotor_speed),
         )
     if point.blades < 3:
-        text = "a rotor with fewer than three blades remains periodic in any coordinates."
-        yield "periodicity", text, "The averaged modes are approximate; use a Floquet analysis."
+        yield _warning(
+            point,
+            "periodicity",
+            "few_blades",
+            "the averaged modes are approximate, because a rotor with fewer than three blades"
+            " remains periodic in any coordinates.",
+            "For exact modes, use a Floquet analysis.",
+        )
     elif not record.state_rotating[is_beamdyn_state].all():
-        text = "BeamDyn's states are not in the rotating frame, so they are not transformed."
-        yield "periodicity", text, "Check the modes against a linearisation with CompElast 1."
+        yield _warning(
+            point,
+            "periodicity",
+            "not_transformed",
+            "the blade modes may be wrong, because BeamDyn's states are not in the rotating"
+            " frame, and so are not transformed.",
+            "Check the modes against a linearisation with CompElast 1.",
+        )
     elif (point.variation > _MAX_VARIATION).any():
         k = point.variation.argmax()
-        yield (
+        yield _warning(
+            point,
             "periodicity",
-            f"the eigenvalue of the mode '{dof_label(point.modes.names[k])}' varies by "
-            f"{100 * point.variation[k]:.0f} % with azimuth.",
+            "varying_mode",
+            f"the mode '{dof_label(point.modes.names[k])}' is uncertain, because its eigenvalue"
+            f" varies by {100 * point.variation[k]:.0f} % with the azimuth.",
             "Check that the blades are equal and that the operating point is steady.",
+            point.variation[k],
         )
 
 
-def _instability_warnings(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
-    """Yield code, message and remedy of a warning if the averaged model is unstable."""
+def _instability_warnings(point: AveragedPoint) -> Iterator[Alert]:
+    """Yield a warning if the averaged model is unstable."""
     model = point.state_space
     # This mask selects the state of the azimuth angle, and not that of its rate.
     azimuth = (np.array(model.state_dof) == "generator_azimuth") & (model.state_rate == 0)
@@ -331,7 +368,8 @@ def _instability_warnings(point: AveragedPoint) -> Iterator[tuple[str, str, str]
     ]
     if instabilities:
         remedy = "Check that the operating point is steady; drag or a controller may stabilise it."
-        yield "unstable_mode", f"the linear model is unstable: {'; '.join(instabilities)}.", remedy
+        text = f"the linear model is unstable: {'; '.join(instabilities)}."
+        yield _warning(point, "unstable_mode", "growing", text, remedy, eigenvalues.real.max())
 
 
 def _mixed_models(points: Sequence[AveragedPoint]) -> Iterator[Alert]:
@@ -339,10 +377,12 @@ def _mixed_models(points: Sequence[AveragedPoint]) -> Iterator[Alert]:
     repeated = [label for label, count in Counter(p.label for p in points).items() if count > 1]
     dof_sets = {frozenset(p.modes.dofs) - {"generator_azimuth"} for p in points}
     if repeated or len(dof_sets) > 1:
-        what = f"Several runs are at {'; '.join(repeated)}"
+        cause = "the runs have different degrees of freedom"
+        if repeated:
+            cause = f"several runs are at {'; '.join(repeated)}"
         yield Alert(
             severity=WARNING,
             code="mixed_models",
-            message=f"{what if repeated else 'The runs have different degrees of freedom'}.",
-            remedy="The Campbell diagram connects them all; give the files of one model only.",
+            message=f"The Campbell diagram connects modes of different models, because {cause}.",
+            remedy="Give the files of one model only.",
         )

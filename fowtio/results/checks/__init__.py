@@ -5,11 +5,10 @@ Each module holds the checks of one subject, with the source or reason of each t
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from fowtio.alerts import INFO, Alert, by_severity, first_few, require_plausible
+from fowtio.alerts import INFO, Alert, by_severity, first_few, note, require_plausible
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
@@ -47,6 +46,7 @@ __all__ = [
     "require_stable",
     "site_alerts",
     "table_alerts",
+    "first_few",
 ]
 SUBJECTS = (
     turbine,
@@ -185,16 +185,16 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     source = source_of(model)
     from_reading = source.notes if source else ()
     texts = [*from_reading, *(text for point in points for text in point.notes)]
-    texts += [f"second-order wave forces of {text}" for text in second_order_sources(model)]
-    notes = _merged_by_text(
-        [n if isinstance(n, Alert) else note("assumption", n) for n in dict.fromkeys(texts)]
-    )
+    texts += [
+        f"the second-order wave forces come from {text}" for text in second_order_sources(model)
+    ]
+    notes = _merged_over_files(n if isinstance(n, Alert) else note(n) for n in texts)
     if changes := model.physical_changes:
         forces = f"forces ({', '.join(force.name for force in model.forces)})"
         names = ", ".join(forces if name == "forces" else name for name in changes)
-        notes.insert(0, note("changed_model", f"The model differs from its files in {names}"))
+        notes.insert(0, note(f"The model differs from its files in {names}", code="changed_model"))
     if source and source.modules:
-        notes += [note("deck", str(text)) for text in source.modules.notes]
+        notes += [note(str(text), code="deck") for text in source.modules.notes]
     return notes
 
 
@@ -216,23 +216,9 @@ def second_order_sources(model: Model) -> Iterator[str]:
         yield model.sum_forces.source
 
 
-def _merged_by_text(notes: Sequence[Alert]) -> list[Alert]:
-    """Merge notes such as "a: text" and "b: text" into one that lists their sources."""
-    sources: dict[Alert, list[str]] = {}
+def _merged_over_files(notes: Iterable[Alert]) -> list[Alert]:
+    """Return alerts that differ only in their files as one, with all its files."""
+    files: dict[Alert, list[str]] = {}
     for alert in notes:
-        source, colon, text = alert.message.partition(": ")
-        if not colon:  # the note names no source
-            source, text = "", alert.message
-        sources.setdefault(replace(alert, message=text), []).append(source)
-    return [
-        replace(alert, message=f"{first_few(names)}: {alert.message}") if names[0] else alert
-        for alert, names in sources.items()
-    ]
-
-
-def note(code: str, text: str) -> Alert:
-    """Return a text as a sentence in an alert that informs."""
-    if re.match(r"[a-z]+\b(?![./])", text):  # no file name
-        text = text[0].upper() + text[1:]
-    text += "" if text.endswith((".", "?")) else "."
-    return Alert(severity=INFO, code=code, message=text)
+        files.setdefault(replace(alert, files=()), []).extend(alert.files)
+    return [replace(alert, files=tuple(dict.fromkeys(names))) for alert, names in files.items()]

@@ -17,8 +17,9 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent
+from fowtio.report.quantities import channel_phrase
 from fowtio.results.checks.hull import basin_scale
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import wave_headings
@@ -33,7 +34,7 @@ from model.turbine.aero.performance import RotorTable
 from model.turbine.control.schedule import RotorSchedule
 
 
-@check("input", "constants", "Check density and gravity; OpenFAST's files are in SI.")
+@check("input", "constants", "Check WtrDens, AirDens and Gravity. OpenFAST's files use SI units.")
 def _constants(model: Model) -> Iterator[Finding]:
     """Report an implausible water density, gravity or air density.
 
@@ -41,35 +42,64 @@ def _constants(model: Model) -> Iterator[Finding]:
     """
     if not 990 <= model.density <= 1050:
         severity = WARNING if 500 <= model.density <= 2000 else ERROR  # another unit
-        yield severity, f"The water density is {model.density:g} kg/m³."
+        yield Finding(
+            "water_density",
+            "Buoyancy and wave forces are probably wrong, because the water density is"
+            f" {model.density:g} kg/m³. Sea water has about 1025 kg/m³.",
+            severity=severity,
+        )
     if not 9.7 <= model.gravity <= 9.9:
-        yield f"Gravity is {model.gravity:g} m/s²."
+        yield Finding(
+            "gravity",
+            "All weights and natural periods are probably wrong, because gravity is"
+            f" {model.gravity:g} m/s² instead of about 9.81 m/s².",
+        )
     if (model.turbines or model.air_density) and not 1 <= model.air_density <= 1.4:
-        yield f"The air density is {model.air_density:g} kg/m³."
+        yield Finding(
+            "air_density",
+            f"All wind loads are probably wrong, because the air density is {model.air_density:g}"
+            " kg/m³. Air at sea has about 1.225 kg/m³.",
+        )
 
 
-@check("settings", "options", "Check the options of the study.")
+@check("settings", "options", "Give Duration in seconds.")
 def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     """Report a loose drag tolerance, and an implausible duration for the extremes.
 
     Expected extremes need many waves; sea states are stationary for hours.
     """
     if settings.tolerance > 0.05:
-        yield settings.tolerance, f"DragTol is {settings.tolerance:g}: the drag is not converged."
+        yield Finding(
+            "drag_tolerance",
+            f"The resonant motions can be wrong by {100 * settings.tolerance:.0f} %, because the"
+            " iteration of the drag stops at this tolerance (DragTol).",
+            effect=settings.tolerance,
+            remedy="Remove DragTol from the study, or reduce it.",
+        )
     # The limit is about 300 s for OC4, and is Froude-scaled for smaller floaters.
     shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
     if not min(shortest, 300) <= settings.duration <= 1e6:
-        yield f"Expected extremes are those of {settings.duration:g} s."
+        yield Finding(
+            "duration",
+            "The expected extremes may be unrealistic, because they refer to a sea state of"
+            f" {settings.duration:g} s (Duration). A sea state usually lasts one to three hours.",
+        )
 
 
-@check("case", "duplicate_name", "Rename the rows, or write +NAME for a simultaneous sea.")
+@check(
+    "case",
+    "duplicate_name",
+    "If these are separate load cases, rename the rows. For a simultaneous sea, write a plus sign"
+    " before the name.",
+)
 def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Report rows of the table that were merged because they have the same name."""
     if case.repeated_lines:
         lines = ", ".join(map(str, (case.line, *case.repeated_lines)))
-        yield (
-            f"The rows in lines {lines} have the same name, {case.name!r}; they are analysed as one"
-            " load case with the sum of their wave spectra."
+        yield Finding(
+            "merged_rows",
+            f"Load case {case.name!r} has the sum of several wave spectra, because the rows in"
+            f" lines {lines} have the same name.",
         )
 
 
@@ -81,10 +111,15 @@ def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
     """
     for name, count in Counter(case.name.lower() for case in dict.fromkeys(cases)).items():
         if count > 1:
-            yield f"{count} load cases are named {name!r}."
+            yield Finding(
+                "shared_name",
+                f"Results can be confused or overwritten, because {count} load cases are named"
+                f" {name!r}.",
+                size=count,
+            )
 
 
-@check("cases", "current", "For no current, write still under Current.")
+@check("cases", "current", "For a load case without current, write still in the column Current.")
 def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
     """Report load cases that take the deck's current while others give their own.
 
@@ -92,13 +127,20 @@ def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Findin
     """
     without = sum(case.current is None for case in cases)
     if model.current and not model.current.still and 0 < without < len(cases):
-        yield "Load cases whose Current is 0 or empty have the current of the deck."
+        yield Finding(
+            "of_deck",
+            "Some load cases have the current of the deck, because their Current is 0 or empty.",
+        )
 
 
-@check("input", "options", "Check the options of the study.")
+@check("input", "options", "Remove DragModel from the study, unless this is intended.")
 def _options(model: Model) -> Iterator[Finding]:
     if model.options.drag_model == "none" and (len(model.drag) or model.quadratic_damping.any()):
-        yield "The drag of the deck is omitted (DragModel none)."
+        yield Finding(
+            "no_drag",
+            "The resonant motions are too large, because DragModel none omits the drag of the"
+            " hull.",
+        )
 
 
 _SMALL_YAW_ERROR = np.radians(10.001)  # the scorecard compares these with OpenFAST
@@ -116,16 +158,20 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
     shear = shear_exponent(case, model.shear)
     table_shear = [point.shear for point in table.neighbours(case.wind_speed)] if table else 0.0
     if shear and not np.allclose(table_shear, shear, atol=0.005):
-        yield (
-            f"Wind shear (exponent {shear:g}, from Shear or PLexp) is not modelled with a rotor "
-            "table or linearisations. The mean tower moments are those of a uniform wind, or of "
-            "the wind in the linearisations."
+        yield Finding(
+            "shear",
+            f"The mean tower moments lack the effect of the wind shear (exponent {shear:g}, from"
+            " Shear or PLexp). A rotor table has a uniform wind, and linearisations keep the"
+            " shear with which they were made.",
         )
     if abs(case.yaw_error) > _SMALL_YAW_ERROR:
-        yield (
-            f"The yaw error of {np.degrees(case.yaw_error):g}° (YawError, or PropagationDir "
-            "and NacYaw or YawNeut of a deck) is large for a rotor table or linearisations, whose "
-            "loads are linear in the cross wind."
+        yield Finding(
+            "yaw_error_of_matrices",
+            "The side-side and yaw loads can be wrong, because the yaw error of"
+            f" {np.degrees(case.yaw_error):g}° is large for a rotor table or linearisations, whose"
+            " loads are linear in the cross wind. The yaw error comes from YawError, or from"
+            " PropagationDir and NacYaw or YawNeut of a deck.",
+            size=abs(case.yaw_error),
         )
 
 
@@ -137,12 +183,15 @@ def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """
     error = np.degrees(point.operation.yaw_error)
     if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:
-        text = (
-            f"The yaw error is {error:g}° (YawError, or PropagationDir and NacYaw or YawNeut of a "
-            "deck). The controller is simulated with an aligned rotor in a wind that gives the "
-            "same mean torque, so the variation of the power can be wrong by more than 5 %."
+        yield Finding(
+            "yaw_error",
+            f"The variation of the {channel_phrase('GenPwr')} can be wrong by more than 5 %,"
+            " because the controller is simulated with an aligned rotor, although the yaw error"
+            f" is {error:g}°. The yaw error comes from YawError, or from PropagationDir and NacYaw"
+            " or YawNeut of a deck.",
+            size=abs(error),
+            channels=["GenPwr"],
         )
-        yield Inaccuracy(WARNING, text, channels=["GenPwr"])
 
 
 @check("case", "current", "Add members with drag coefficients to the hull.")
@@ -153,9 +202,11 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
         return
     flow = current_velocity(replace(profile, depth=model.depth), drag.position[:, 2])
     if not np.any(steady_drag(drag, flow)):
-        yield (
-            "The current exerts no force on the hull, because no member with drag is exposed to it."
-            " It acts neither on the potential flow nor on AddBQuad."
+        yield Finding(
+            "no_force",
+            "The mean offset is too small, because the current exerts no force on the hull. A"
+            " current acts only on members with drag, and neither on the potential flow nor on"
+            " AddBQuad.",
         )
 
 
@@ -178,10 +229,12 @@ def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
     # The relative difference is 1 if one direction is rigid. It counts with sin² of the heading.
     difference = np.ptp(stiffness) / stiffness.max() if first_paired else 1.0
     if modes and difference * np.sin(case.operation.wind_heading) ** 2 > 0.05:
-        yield (
-            "The tower is not equally flexible in both directions (TwFADOF1, TwSSDOF1, TwFAStif, "
-            "TwSSStif). Its fore-aft mode follows the wind (WindDir, or PropagationDir and NacYaw),"
-            " whereas in OpenFAST it stays along x."
+        yield Finding(
+            "unequal_directions",
+            "The tower's response to oblique wind differs from OpenFAST's, because the tower is"
+            " not equally flexible in both directions (TwFADOF1, TwSSDOF1, TwFAStif, TwSSStif)."
+            " In fowtio the fore-aft mode follows the wind (WindDir, or PropagationDir and"
+            " NacYaw), whereas in OpenFAST it stays along x.",
         )
 
 
@@ -190,27 +243,40 @@ def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Report a Doppler shift of the waves whose spectrum is not adapted to the current."""
     unchanged = any(sea.kind != "still" and sea.on_current is None for sea in case.seas)
     if model.doppler and (case.current or model.current) and unchanged:
-        yield (
-            "WvCrntMod shifts the wave kinematics, but the spectrum of a study is used as it is"
-            " given. OpenFAST removes blocked waves and, with WvCrntMod 2, scales the spectrum."
+        yield Finding(
+            "waves_on_current",
+            "The wave loads can differ from OpenFAST's, because fowtio does not adapt the study's"
+            " wave spectrum to the current. With WvCrntMod, OpenFAST removes the waves that the"
+            " current blocks and, with WvCrntMod 2, scales the spectrum.",
         )
 
 
-@check("loads", "regular_wave", "The amplitude in one regular wave is 1.414 σ.")
+@check(
+    "loads",
+    "regular_wave",
+    "The amplitude in one regular wave is 1.414 times the standard deviation.",
+)
 def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report how the statistics apply to a load case with regular waves."""
     if not any(sea.regular for sea in item.case.seas):
         return
     statistics = item.statistics
-    text = "The sea consists of regular waves (WaveMod 1, 5 or 7)."
+    cause = "the sea consists of regular waves (WaveMod 1, 5 or 7)"
     has_random_amplitude = (statistics.nonlinearity > CONSTANT_AMPLITUDE) & (statistics.std > 0)
     if item.rotor is not None or has_random_amplitude.any():
-        yield (
-            f"{text} Means and standard deviations apply. Rotor channels and responses at several"
-            " frequencies have the extremes and DELs of random amplitudes, which are too large."
+        yield Finding(
+            "random_amplitudes",
+            f"Some extremes and fatigue loads are too large, because {cause}. The rotor channels,"
+            " and responses at several frequencies, are treated as if their amplitudes were"
+            " random. Means and standard deviations are valid.",
         )
     else:
-        yield INFO, f"{text} The statistics are those of a sinusoid; time histories are modulated."
+        yield Finding(
+            "sinusoid",
+            f"The statistics refer to a sinusoid, because {cause}. In time histories, its"
+            " amplitude varies slowly.",
+            severity=INFO,
+        )
 
 
 @check("case", "sea", "Check Hs and Tp of the load case.")
@@ -224,26 +290,45 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
         height, period = sea.significant_height, sea.peak_period
         if not height:
             if sea.kind not in ("still", "table") and height is not None:
-                yield f"The sea of {case.name!r} has a height of zero."
+                yield Finding(
+                    "zero_height",
+                    f"Load case {case.name!r} has no wave loads, because its wave height is zero.",
+                )
             continue
         if height > 20 * scale:
             severity = ERROR if height > 40 * scale else WARNING
-            yield (
-                severity,
-                f"The sea of {case.name!r} has Hs {height:g} m; measured are "
-                f"up to {19 * scale:.2g} m.",
+            yield Finding(
+                "too_high",
+                f"The loads of {case.name!r} are unrealistic, because its Hs of {height:g} m"
+                f" exceeds the highest measured Hs of {19 * scale:.2g} m.",
+                severity=severity,
+                size=height,
             )
         if height > 0.6 * model.depth:
-            yield (f"The sea of {case.name!r} has Hs {height:g} m in {model.depth:g} m of water.")
+            yield Finding(
+                "shallow",
+                f"The wave loads of {case.name!r} are unreliable, because waves with Hs {height:g}"
+                f" m break in {model.depth:g} m of water.",
+                size=height,
+            )
         if period is None:
             continue
         if height > (limit := scale * breaking_height(period / scale**0.5, model.gravity)):
-            yield (
-                f"The sea of {case.name!r}, Hs {height:g} m with Tp {period:g} s, is too steep:"
-                f" the limit is {limit:.3g} m."
+            yield Finding(
+                "too_steep",
+                f"The wave loads of {case.name!r} are unrealistic, because a sea with Hs"
+                f" {height:g} m and Tp {period:g} s is too steep. At this period, waves break"
+                f" above Hs {limit:.3g} m.",
+                size=height / limit,
             )
         if not 2 <= period / scale**0.5 <= 25:  # wind sea and swell, DNV-RP-C205
-            yield f"The sea of {case.name!r} has a peak period of {period:g} s."
+            yield Finding(
+                "period",
+                f"The wave loads of {case.name!r} may be wrong, because its peak period of"
+                f" {period:g} s is unusual. Real seas have {2 * scale**0.5:.2g} to"
+                f" {25 * scale**0.5:.2g} s.",
+                size=abs(np.log(period / (7 * scale**0.5))),
+            )
 
 
 @check("case", "heading", "Angles are in degrees in files and in radians in Python.")
@@ -255,7 +340,12 @@ def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
         angles += [("yaw error", parked.yaw_error), ("blade pitch", parked.blade_pitch)]
     for name, angle in angles:
         if abs(angle) > 2.01 * np.pi:
-            yield f"The {name} of {case.name!r} is {np.degrees(angle):g}°."
+            yield Finding(
+                f"angle_of_{name.replace(' ', '_')}",
+                f"Load case {case.name!r} may not be the intended one, because its {name} of"
+                f" {np.degrees(angle):g}° exceeds a full turn.",
+                size=abs(angle),
+            )
 
 
 @check("case", "heading", "Compute the coefficients for this heading, or in steps of 10°.")
@@ -282,13 +372,15 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
         weight = np.minimum(1.0, hydro.omega[spectrum.argmax()] / hydro.omega) ** 4
         error = excitation_error(hydro, sea.heading, spectrum * weight * np.gradient(hydro.omega))
         if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
-            yield (
-                # This is the severity, or else the estimated effect, from which it follows.
-                WARNING if gap > 44.9 else error.max(),
-                f"The excitation for {np.degrees(sea.heading):g}° in {case.name!r} is interpolated"
-                f" between headings {gap:.0f}° apart. The estimated error is"
-                f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]!r};"
-                " it can be larger.",
+            yield Finding(
+                "interpolated",
+                f"The wave force in {PLATFORM_DOFS[error.argmax()]} can be wrong by"
+                f" {100 * error.max():.0f} % or more in {case.name!r}. Its heading of"
+                f" {np.degrees(sea.heading):g}° is interpolated between headings of the"
+                f" coefficients that are {gap:.0f}° apart.",
+                severity=WARNING if gap > 44.9 else None,
+                effect=None if gap > 44.9 else error.max(),
+                size=error.max(),
             )
 
 
@@ -299,9 +391,10 @@ def _headings_by_symmetry(model: Model, case: LoadCase) -> Iterator[Finding]:
     waves = np.array(wave_headings(case.seas))
     if headings is not None and not within_headings(headings, waves).all():
         low, high = np.degrees(headings[[0, -1]])
-        yield (
-            f"The coefficients have headings from {low:g} to {high:g}°. They show that the hull is"
-            " symmetric, and the excitation of other headings is taken from that symmetry."
+        yield Finding(
+            "symmetry",
+            f"The wave forces of headings outside {low:g} to {high:g}° are mirrored or rotated"
+            " from the headings of the coefficients, which show that the hull is symmetric.",
         )
 
 
@@ -334,14 +427,17 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     floor = 0.3 * force_std.reshape(2, 3).max(axis=1).repeat(3) + 1e-300
     difference = np.abs(openfast_std - force_std) / np.maximum(force_std, floor)
     if difference.max() > 0.05:
-        yield (
-            "The waves (WaveDir, WaveDirMod) lie between the headings of the coefficients. OpenFAST"
-            " interpolates linearly, which is less accurate: its wave load in"
-            f" {PLATFORM_DOFS[difference.argmax()]} differs by {100 * difference.max():.0f} %."
+        yield Finding(
+            "linear_in_openfast",
+            f"OpenFAST's wave force in {PLATFORM_DOFS[difference.argmax()]} will differ from"
+            f" fowtio's by {100 * difference.max():.0f} %. The waves (WaveDir, WaveDirMod) lie"
+            " between the headings of the coefficients, and OpenFAST interpolates linearly, which"
+            " is less accurate.",
+            size=difference.max(),
         )
 
 
-@check("case", "wind", "Check WindSpeed and Turbulence of the load case.")
+@check("case", "wind", "Check Turbulence of the load case.")
 def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Report operation above the usual cut-out speed, and an unusual turbulence intensity.
 
@@ -350,13 +446,24 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     The extreme turbulence model of IEC 61400-1 has up to 4 m/s at any wind below the rated one.
     """
     if case.wind_speed > 27 and case.parked is None:
-        yield f"The turbine of {case.name!r} operates at a wind speed of {case.wind_speed:g} m/s."
+        yield Finding(
+            "above_cut_out",
+            f"The loads of {case.name!r} may be unrealistic, because the turbine operates at"
+            f" {case.wind_speed:g} m/s. Most turbines stop at 25 m/s.",
+            size=case.wind_speed,
+            remedy="For a storm, set Turbine to parked or idling in the load case.",
+        )
     intensity = case.turbulence if isinstance(case.turbulence, float) else 0.0
     too_low = 0 < intensity < 0.02
     too_high = intensity > 0.35 and intensity * case.wind_speed > 4  # σ above 4 m/s
     if too_low or too_high:
-        hint = "; the value is read in per cent" if intensity < 0.02 else ""
-        yield f"The turbulence of {case.name!r} is {100 * intensity:.2g} %{hint}."
+        hint = " The value is read in per cent." if too_low else ""
+        yield Finding(
+            "turbulence",
+            f"The wind loads of {case.name!r} may be wrong, because its turbulence intensity of"
+            f" {100 * intensity:.2g} % is unusual. Offshore, it is 5 to 20 %.{hint}",
+            size=abs(np.log(intensity / 0.1)),
+        )
 
 
 @check("rotor", "operation", "Check the rotor table and the values beside it.")
@@ -373,21 +480,35 @@ def _operation(model: Model) -> Iterator[Finding]:
     if isinstance(controller, RotorSchedule):
         pitch = np.degrees(controller.fine_pitch or 0.0)
         if abs(pitch) > 10:
-            yield f"The blade pitch below rated wind is {pitch:.3g}°."
+            yield Finding(
+                "fine_pitch",
+                "Thrust and power below rated wind speed may be wrong, because the blade pitch"
+                f" there is {pitch:.3g}°. It is usually near 0°.",
+            )
 
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
     velocity_scale = np.sqrt(basin_scale(model))  # Froude scaling
     power_density = rating.rated_power / (np.pi * radius**2)
     if np.isfinite(power_density) and not 100 < power_density / velocity_scale**3 < 900:
-        yield (
-            f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {power_density:.3g} W per"
-            " square metre of swept area."
+        yield Finding(
+            "rated_power",
+            "Thrust and torque may be wrong, because the rated power of"
+            f" {rating.rated_power / 1e6:.4g} MW is {power_density:.3g} W per square metre of"
+            " swept area. Turbines have 200 to 600 W/m².",
         )
     tip_speed = rating.rated_speed * radius
     if np.isfinite(tip_speed) and not 40 < tip_speed / velocity_scale < 130:
-        yield f"The rated tip speed is {tip_speed:.3g} m/s."
+        yield Finding(
+            "tip_speed",
+            f"Thrust and torque may be wrong, because the rated tip speed is {tip_speed:.3g} m/s."
+            " Turbines have 60 to 110 m/s.",
+        )
     if rating.minimum_speed > rating.rated_speed:
-        yield "The minimum rotor speed is above the rated speed."
+        yield Finding(
+            "minimum_speed",
+            "The rotor speed may be wrong, because the minimum rotor speed is above the rated"
+            " speed.",
+        )
     for turbine in model.turbines:
         if isinstance(turbine, ControlledTurbine) and turbine.table is not None:
             yield from _rotor_table(turbine.table)
@@ -400,10 +521,14 @@ def _open_speed_loop(model: Model) -> Iterator[Finding]:
         return
     names = ("torque_law", "loop_frequency", "loop_damping", "platform_feedback")
     if any(getattr(model.controller, name) != getattr(RotorSchedule, name) for name in names):
-        yield "TorqueLaw, SpeedLoopFreq, SpeedLoopDamp and FloatGain have no effect at fixed speed."
+        yield Finding(
+            "fixed_speed",
+            "TorqueLaw, SpeedLoopFreq, SpeedLoopDamp and FloatGain have no effect, because the"
+            " rotor speed is held constant.",
+        )
 
 
-def _rotor_table(table: RotorTable) -> Iterator[str]:
+def _rotor_table(table: RotorTable) -> Iterator[Finding]:
     """Report implausible coefficients in a rotor table, or too small a range of blade pitch.
 
     At its largest power a rotor has a Cp of 0.4 to 0.5 and a Ct of about 0.8.
@@ -412,8 +537,20 @@ def _rotor_table(table: RotorTable) -> Iterator[str]:
     best = int(np.argmax(table.power))
     power, thrust = table.power.flat[best], table.thrust.flat[best]
     if not 0.25 < power < 16 / 27:  # the Betz limit
-        yield f"The largest power coefficient in {name} is {power:.3g}."
+        yield Finding(
+            "power_coefficient",
+            f"Power and rotor speed may be wrong, because the largest power coefficient in {name}"
+            f" is {power:.3g}. Rotors have 0.4 to 0.5.",
+        )
     if not 0.4 < thrust < 1.2:
-        yield f"The thrust coefficient at the largest power in {name} is {thrust:.3g}."
+        yield Finding(
+            "thrust_coefficient",
+            "The thrust may be wrong, because the thrust coefficient at the largest power in"
+            f" {name} is {thrust:.3g}. Rotors have about 0.8.",
+        )
     if (pitch_range := float(np.degrees(np.ptp(table.pitch)))) < 5:
-        yield f"The blade pitch in {name} covers {pitch_range:.2g}° only."
+        yield Finding(
+            "pitch_range",
+            f"The loads above rated wind speed may be wrong, because the blade pitch in {name}"
+            f" covers {pitch_range:.2g}° only. The table should give it in degrees.",
+        )

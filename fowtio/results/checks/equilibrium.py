@@ -45,9 +45,8 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
     Ballast can adjust that much. With tendons the limit is 3 %, a tenth of a usual pretension.
 
-    A finding pairs its text with a severity, or with a relative effect from which the severity
-    follows. The effect of a small imbalance is the relative change of the draft, because the
-    hydrodynamic coefficients hold for the original draft.
+    The effect of a small imbalance is the relative change of the draft, because the hydrodynamic
+    coefficients hold for the original draft.
     """
     system, hydro = point.system, point.system.hydro
     if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
@@ -61,19 +60,27 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if abs(fraction) <= 0.01 * allowance:
         return
 
-    text = (
-        f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
-        f" so the floater {'rises' if fraction > 0 else 'sinks'}"
+    moves = "rises" if fraction > 0 else "sinks"
+    cause = (
+        "its weight and the pull of the moorings differ from its buoyancy at rest by"
+        f" {100 * abs(fraction):.0f} %"
     )
     if has_tendons:
-        yield ERROR if abs(fraction) > _GROSS_WITH_TENDONS else WARNING, f"{text}."
+        severity = ERROR if abs(fraction) > _GROSS_WITH_TENDONS else WARNING
+        text = f"The floater {moves} and the tendons' pretension changes, because {cause}."
+        yield Finding("tendons", text, severity=severity, size=abs(fraction))
         return
     rise = abs(net_force / heave_stiffness)
-    rank: str | float = rise / draft(model)
+    text = (
+        f"The floater {moves} by {rise:.2g} m, because {cause}. The hydrodynamic forces remain"
+        " those of the design draft."
+    )
     if abs(fraction) > _LARGE_IMBALANCE:
         submerges_tower = fraction < 0 and 0 < model.tower.base_height < rise
-        rank = ERROR if abs(fraction) > _GROSS_IMBALANCE or submerges_tower else WARNING
-    yield rank, f"{text} by {rise:.2g} m. The model keeps the waterplane of the design draft."
+        severity = ERROR if abs(fraction) > _GROSS_IMBALANCE or submerges_tower else WARNING
+        yield Finding("draft", text, severity=severity, size=abs(fraction))
+    else:
+        yield Finding("draft", text, effect=rise / draft(model))
 
 
 def _heave_at_rest(point: OperatingPoint) -> tuple[float, float]:
@@ -92,7 +99,7 @@ def _heave_at_rest(point: OperatingPoint) -> tuple[float, float]:
     return net_force, stiffness[heave, heave]
 
 
-@check("point", "offset", "Check masses, moorings and thrust; the model is linear.")
+@check("point", "offset", "Check the masses, the moorings and the thrust.")
 def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report a mean tilt, heave, horizontal offset or yaw that is large for a linear model.
 
@@ -100,11 +107,17 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     Angles beyond 10° are no longer small rotations.
     """
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
-    where = point.label.lower()
+    where = point.conditions
     tilt = np.degrees(np.hypot(offset.get("roll", 0.0), offset.get("pitch", 0.0)))
     if tilt > 10:
         severity = ERROR if tilt > 30 else WARNING
-        yield severity, f"The mean tilt is {tilt:.1f}° ({where})."
+        yield Finding(
+            "tilt",
+            f"The motions and loads {where} are uncertain, because the mean tilt is {tilt:.1f}°."
+            " The model assumes small rotations, up to about 10°.",
+            severity=severity,
+            size=tilt,
+        )
 
     depth, keel = model.depth, draft(model)
     # The origin may lie beside the centre of the waterplane, and then rises with the tilt.
@@ -114,20 +127,32 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         heave += restoring[3:5] @ [offset.get("roll", 0.0), offset.get("pitch", 0.0)] / restoring[2]
     if keel > 0 and abs(heave) > 0.1 * keel:
         severity = ERROR if abs(heave) > 0.5 * keel else WARNING
-        yield severity, f"The mean heave is {heave:.2f} m with a draft of {keel:.3g} m ({where})."
+        yield Finding(
+            "heave",
+            f"The hydrodynamic forces {where} are uncertain, because the mean heave is {heave:.2f}"
+            f" m. They hold for the design draft of {keel:.3g} m.",
+            severity=severity,
+            size=abs(heave),
+        )
 
     drift = np.hypot(offset.get("surge", 0.0), offset.get("sway", 0.0))
     if drift > 0.2 * depth:
         severity = ERROR if drift > depth else WARNING
-        yield (
-            severity,
-            (
-                f"The mean offset is {drift:.1f} m, {100 * drift / depth:.0f} % of the depth"
-                f" ({where})."
-            ),
+        yield Finding(
+            "drift",
+            f"The offsets and tensions {where} are uncertain, because the mean offset of"
+            f" {drift:.1f} m is {100 * drift / depth:.0f} % of the water depth.",
+            severity=severity,
+            size=drift,
         )
     if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > 10:
-        yield f"The mean yaw (PtfmYaw) is {turn:.1f}° ({where})."
+        yield Finding(
+            "yaw",
+            f"The motions and loads {where} are uncertain, because the mean yaw (PtfmYaw) is"
+            f" {turn:.1f}°. The model assumes small rotations, up to about 10°.",
+            size=turn,
+            channels=["PtfmYaw"],
+        )
 
 
 _PERIODS: dict[str, tuple[float, float]] = {
@@ -145,19 +170,25 @@ platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference fl
 """
 
 
-@check("point", "natural_period", "Check masses, stiffness and moorings.")
+@check("point", "natural_period", "Check the masses, the hydrostatic stiffness and the moorings.")
 def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report natural periods outside the usual ranges, which are Froude-scaled for a basin."""
-    where = point.label.lower()
+    where = point.conditions
     for name, omega in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
         low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
         if name in _PERIODS and not omega > 0:
-            yield f"No stiffness restores {dof_label(name).lower()} ({where})."
+            yield Finding(
+                f"no_stiffness_in_{name}",
+                f"The response in {dof_label(name).lower()} is not valid {where}, because no"
+                " stiffness restores this motion.",
+            )
         elif name in _PERIODS and not low < 2 * np.pi / omega < high:
-            yield (
-                f"The natural period in {dof_label(name).lower()} is {2 * np.pi / omega:.3g} s; "
-                f"floating turbines have {low:.3g} to {high:.3g} s ({where})."
+            yield Finding(
+                name,
+                f"The response in {dof_label(name).lower()} may be wrong, because its natural"
+                f" period of {2 * np.pi / omega:.3g} s {where} is unusual. Floating turbines have"
+                f" {low:.3g} to {high:.3g} s.",
             )
 
 
@@ -177,7 +208,12 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     modes = point.modes
     for name, period in source.study.published:
         if name not in modes.names:
-            yield INFO, f"The published natural period in {name} matches no mode of the model."
+            yield Finding(
+                f"no_mode_{name}",
+                f"The published natural period in {name} is not compared, because the model has no"
+                " mode of this name.",
+                severity=INFO,
+            )
             continue
         k = modes.names.index(name)
         ours = 2 * np.pi / modes.frequency[k]
@@ -186,14 +222,18 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         # The publication may be a linearisation without radiation memory, so the period with the
         # added mass at infinite frequency is accepted too.
         if abs(2 * np.pi / modes.frequency_infinite[k] / period - 1) > 0.1:
-            yield f"The natural period in {name} is {ours:.4g} s, the published one {period:g} s."
+            yield Finding(
+                name,
+                f"The model may not be the published floater: its natural period in {name} is"
+                f" {ours:.4g} s, whereas the published period is {period:g} s.",
+            )
 
 
 @check(
     "point",
     "damping",
-    "Only drag limits this motion. If it is large, check the damping of the hull and, in"
-    " operation, the controller's gains and floating feedback.",
+    "If this motion is large, check the damping of the hull and, in operation, the controller's"
+    " gains and floating feedback.",
 )
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report modes of platform and tower whose damping without drag is negative or very high.
@@ -204,28 +244,39 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     in any sea, and the results agree with OpenFAST. A negative damping of platform pitch is a fault
     of the tuning.
     """
-    where = point.label.lower()
+    where = point.conditions
     modes = point.modes
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         if ratio < -0.001 and not is_rotor_mode(name):
             severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.01 else INFO
             if small_limit_cycle(point, name) is not None:
                 severity = INFO
-            cause = f"{dof_label(name)} is unstable"
-            # If the wind explains the instability, the message says how.
+            cause = ""
             if name == "roll" and point.wind_speed > 0:
-                cause = "The thrust, which rotates with the platform, destabilises roll"
+                cause = " The cause is the thrust, which rotates with the platform."
             elif _thrust_drives(point, omega):
-                # At this frequency, the controlled thrust grows as the hub moves downwind.
-                cause = f"The controller destabilises {dof_label(name).lower()}"
+                cause = (
+                    " The cause is the controller, which raises the thrust as the hub moves"
+                    " downwind."
+                )
                 severity = WARNING if ratio < -0.01 and name not in ("surge", "sway") else INFO
-            text = f"{cause}: its damping is {100 * ratio:.1f} % without drag ({where})."
-            # Stalled blades of a parked or idling rotor call for a remedy of their own.
-            yield (severity, text, STALL_REMEDY) if stall_drives(point, name) else (severity, text)
+            yield Finding(
+                f"negative_in_{name}",
+                f"{dof_label(name)} is unstable {where} until the drag of the hull limits it."
+                f" Without drag, its damping is {100 * ratio:.1f} % of critical.{cause}",
+                severity=severity,
+                size=-ratio,
+                remedy=STALL_REMEDY if stall_drives(point, name) else None,
+            )
         elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
             # a large rotor in wind damps the yaw of a slender hull as much
-            text = f"{dof_label(name)} has a damping of {100 * ratio:.0f} % without drag ({where})."
-            yield WARNING, text, "Check AddBLin in HydroDyn's file, linearisation and rotor table."
+            yield Finding(
+                f"high_in_{name}",
+                f"The response in {dof_label(name).lower()} may be too small {where}, because its"
+                f" damping without drag is unusually high, at {100 * ratio:.0f} % of critical.",
+                size=ratio,
+                remedy="Check AddBLin in HydroDyn's file, the linearisations and the rotor table.",
+            )
 
 
 def small_limit_cycle(point: OperatingPoint, mode: str) -> float | None:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from fowtio.alerts import INFO, WARNING, Alert, by_severity
+from fowtio.alerts import INFO, WARNING, Alert, by_severity, note
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.load_case import LoadCase
-from fowtio.results.checks import loads_alerts, model_alerts, note
+from fowtio.results.checks import loads_alerts, model_alerts
 from fowtio.results.checks.inputs import entry_alerts
 from fowtio.results.checks.registry import run_checks
 from fowtio.results.checks.results import slack_lines
@@ -52,15 +52,21 @@ def farm_loads_alerts(farm: Farm, loads: Sequence[FarmCaseResult]) -> list[Alert
         Alert(
             severity=WARNING,
             code="slack_line",
-            message=f"Shared moorings: {text}",
-            remedy="Slack lines cause snap loads. Simulate the farm in the time domain.",
+            kind="shared",
+            message=f"Shared moorings: {finding.message}",
+            remedy="To find the snap loads, simulate the farm in the time domain.",
             states=(item.case.name,),
+            size=finding.size,
         )
         for item in loads
         if item.tensions is not None and farm.mooring is not None
-        for text in slack_lines(item.tensions, farm.mooring.line_names, item.case.name)
+        for finding in slack_lines(item.tensions, farm.mooring.line_names, item.case.name)
     )
     return [*slack, *_named(by_floater)]
+
+
+def _of_shared_moorings(alert: Alert) -> Alert:
+    return replace(alert, kind=f"shared_{alert.kind}", message=f"Shared moorings: {alert.message}")
 
 
 def _named(alerts_by_floater: Mapping[str, Iterable[Alert]]) -> Iterator[Alert]:
@@ -78,14 +84,14 @@ def _mooring_input_alerts(farm: Farm) -> Iterator[Alert]:
     """Yield the notes from reading a farm, and the alerts on the input of its shared moorings."""
     source = source_of_farm(farm)
     for text in source.notes if source else ():
-        yield text if isinstance(text, Alert) else note("assumption", text)
+        yield text if isinstance(text, Alert) else note(text)
     if farm.mooring is None:
         return
 
     # The checks take a single model, so the first floater is given the shared moorings.
     stand_in = replace(farm.floaters[0].model, mooring=farm.mooring)
     for alert in run_checks("input", (stand_in,), cases=(), codes=_OF_MOORINGS):
-        yield replace(alert, message=f"Shared moorings: {alert.message}")
+        yield _of_shared_moorings(alert)
 
     # Report the inputs that are not modelled, if they belong to a part of the model that is in use
     # (see `PARTS` of the coverage rules). Each part maps to its load cases, where () means all.
@@ -107,7 +113,7 @@ def _mooring_state_alerts(farm: Farm, point: FarmPoint, cases: Sequence[str]) ->
             floater_point, system=system, mean=replace(floater_point.mean, mooring=state)
         )
         for alert in run_checks("point", (model, stand_in), cases, _AT_POINT):
-            yield replace(alert, message=f"Shared moorings: {alert.message}")
+            yield _of_shared_moorings(alert)
 
 
 def _omissions(
@@ -125,8 +131,8 @@ def _omissions(
     yield Alert(
         severity=WARNING if operating else INFO,
         code="wakes",
-        message="Wakes are not modelled: each turbine has the wind that is given for it, and its"
-        " turbulence is independent of that at the others.",
+        message="The loads of a turbine in a wake are wrong, because wakes are not modelled. Each"
+        " turbine has the wind that is given for it, with its own independent turbulence.",
         remedy="Give turbines in a wake their wind speed and turbulence in table WINDS.",
         states=tuple(dict.fromkeys(operating)),
     )
@@ -143,6 +149,7 @@ def _omissions(
             yield Alert(
                 severity=WARNING,
                 code="shared_line_waves",
-                message="The waves do not act on the lines between floaters, although the mooring"
-                " file asks for it (WaterKin). The effect grows as a line nears the surface.",
+                message="The tensions of the lines between floaters lack the wave loads on these"
+                " lines, although the mooring file asks for them (WaterKin). The effect grows as"
+                " a line nears the surface.",
             )

@@ -7,10 +7,11 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING
+from fowtio.alerts import ERROR
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.report.quantities import dof_label
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN
 from model.dynamics.equilibrium import static_terms
@@ -28,16 +29,24 @@ def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding
     """Report user forces that act on locked DOFs only, on the rotor, or on the tower."""
     for force in model.forces:
         free_dofs = set(force.dofs) & set(point.system.dofs)
-        subject = f"The force {force.name!r}"
+        subject = f"the force {force.name!r}"
         if not free_dofs:
-            yield f"{subject} has no effect: the model has locked {', '.join(force.dofs)}."
+            yield Finding(
+                f"locked_{force.name}",
+                f"No result includes {subject}, because the model has locked"
+                f" {', '.join(force.dofs)}.",
+            )
         if free_dofs.intersection(ROTOR_SIGNALS):
-            yield f"{subject} acts on the rotor, but the closed-loop simulation omits it."
+            yield Finding(
+                f"on_rotor_{force.name}",
+                f"The rotor's response lacks {subject}, because the closed-loop simulation omits"
+                " added forces.",
+            )
         if free_dofs.intersection(TOWER_MODES):
-            yield (
-                WARNING,
-                f"{subject} acts on the tower. The motions include it; the tower loads do not.",
-                "Add its contribution to the tower loads, for example with Force.channels.",
+            yield Finding(
+                f"on_tower_{force.name}",
+                f"The tower loads lack {subject}, which acts on the tower. The motions include it.",
+                remedy="Add its contribution to the tower loads, for example with Force.channels.",
             )
 
 
@@ -64,17 +73,22 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     # modes are found without the mooring state.
     linear = (force for force in model.forces if force.name not in iterated)
     system = replace(point.system, user_forces=(*linear, converged))
-    where = f"With {' and '.join(map(repr, iterated))} in {item.case.name!r}"
+    where = f"in {item.case.name!r} with {' and '.join(map(repr, iterated))}"
     try:
         modes = natural_modes(system, replace(point.mean, mooring=None))
     except ValueError as error:
-        yield f"{where}, {error}."
+        yield Finding("no_modes", f"The stability is unknown {where}, because {error}.")
         return
 
     initial_ratios = dict(zip(point.modes.names, point.modes.damping_ratio, strict=True))
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -DAMPING_MARGIN < initial_ratios.get(name, 0.0):  # unstable now, but not before
-            yield f"{where}, {name} is unstable: its damping is {100 * ratio:.2g} % of critical."
+            yield Finding(
+                f"by_force_in_{name}",
+                f"{dof_label(name)} is unstable {where}: its damping is {100 * ratio:.2g} % of"
+                " critical.",
+                size=-ratio,
+            )
 
 
 @check(
@@ -104,8 +118,11 @@ def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             error = np.abs(exact - at_mean + step @ tangent.T)[:, k].max()
             restoring = 2 * std[k] * abs(mean.stiffness[k, k])
             if error > _TANGENT_RTOL * restoring:
-                yield (
-                    f"The force {force.name!r} differs from its tangent by {error:.3g} within two "
-                    f"standard deviations of {dofs[k]} in {item.case.name!r}; the total restoring "
-                    f"force is {restoring:.3g} (SI units)."
+                yield Finding(
+                    f"{force.name}_in_{dofs[k]}",
+                    f"The response in {dofs[k]} is uncertain in {item.case.name!r}, because the"
+                    f" force {force.name!r} is not linear. Within two standard deviations, it"
+                    f" differs from its tangent by {error:.3g}, whereas the whole restoring force"
+                    f" is {restoring:.3g} (SI units).",
+                    size=error / restoring,
                 )

@@ -6,16 +6,16 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT
+from fowtio.alerts import ERROR, INFO, WARNING_EFFECT, first_few
 from fowtio.analysis.analyse import added_damping
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.quantities import compared_channels
+from fowtio.report.quantities import channel_phrase, compared_channels
 from fowtio.results.checks.hull import basin_scale
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN, has_drag
 from model.catalogue import design_channels
 from model.conventions import PLATFORM_DOFS
@@ -44,7 +44,12 @@ def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -
     """Report a frequency range that is far too wide, or excludes a mode or rotor harmonic."""
     low, high = _frequency_range(settings)
     if _HIGHEST < high < np.inf:
-        yield INFO, f"The frequency grid extends to {high:.3g} Hz, far beyond any response."
+        yield Finding(
+            "too_wide",
+            f"The frequency grid is needlessly coarse, because it extends to {high:.3g} Hz, far"
+            " beyond any response.",
+            severity=INFO,
+        )
     outside = {
         name: f"{name} ({omega / 2 / np.pi:.3g} Hz)"
         for point in points
@@ -52,9 +57,12 @@ def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -
         if not low < omega / 2 / np.pi < high
     }
     if outside:
-        yield (
-            f"The frequency range of {low:.3g} to {high:.3g} Hz excludes the response at these "
-            f"natural frequencies or rotor harmonics: {', '.join(outside.values())}."
+        yield Finding(
+            "excludes_resonance",
+            "Standard deviations and fatigue loads are too low, because the frequency range of"
+            f" {low:.3g} to {high:.3g} Hz excludes these natural frequencies or rotor harmonics:"
+            f" {', '.join(outside.values())}.",
+            size=len(outside),
         )
 
 
@@ -75,13 +83,14 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     omitted = spectra[:, [0, -1]] @ tail_widths.clip(0.0)
     fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
     if fraction.max() > ALERT_TOLERANCE:
-        yield Inaccuracy(
-            # This estimated effect sets the severity. σ changes by half of it, and the DEL by more.
-            fraction.max(),
-            f"An estimated {100 * fraction.max():.0f} % of the variance of "
-            f"{outputs.names[fraction.argmax()]} in {item.case.name!r} lies outside the frequency "
-            f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz.",
-            channels=[outputs.names[fraction.argmax()]],
+        channel = outputs.names[fraction.argmax()]
+        yield Finding(
+            "excludes_response",
+            f"The {channel_phrase(channel)} in {item.case.name!r} lacks an estimated"
+            f" {100 * fraction.max():.0f} % of its variance, which lies outside the frequency"
+            f" range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz.",
+            effect=fraction.max(),  # σ changes by half of it, and the DEL by more
+            channels=[channel],
         )
 
 
@@ -92,17 +101,22 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 )
 def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report spectral peaks that the grid does not resolve, and a failed iteration with them."""
+    if not item.unresolved_peaks:
+        return
+    channels = [item.point.outputs.names[peak.channel] for peak in item.unresolved_peaks]
     peaks = [
-        f"{item.point.outputs.names[peak.channel]} at {peak.frequency / 2 / np.pi:.4g} Hz"
-        for peak in item.unresolved_peaks
+        f"{channel_phrase(channel)} at {peak.frequency / 2 / np.pi:.4g} Hz"
+        for channel, peak in zip(channels, item.unresolved_peaks, strict=True)
     ]
-    if peaks:
-        yield (
-            f"The frequency grid does not resolve a peak in {item.case.name!r} "
-            f"({', '.join(peaks[:3])}). The statistics of all channels with it are unreliable."
-        )
-    if peaks and item.response.failure:
-        yield f"With that peak in {item.case.name!r}, {item.response.failure}."
+    yield Finding(
+        "peak",
+        f"Statistics of {item.case.name!r} are unreliable, because the frequency grid does not"
+        f" resolve these spectral peaks: {first_few(peaks)}.",
+        size=len(peaks),
+        channels=list(dict.fromkeys(channels)),
+    )
+    if failure := item.response.failure:
+        yield Finding("iteration", f"With the unresolved peak in {item.case.name!r}, {failure}.")
 
 
 def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
@@ -114,7 +128,7 @@ def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
     return spectra * relevant[:, None]
 
 
-@check("loads", "undamped", "Add damping to this motion: Cd, AxCd, AddBLin or AddBQuad.")
+@check("loads", "undamped", "Add damping to this motion with Cd, AxCd, AddBLin or AddBQuad.")
 def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report each channel with an undamped resonance once, by the most specific test."""
     reported: set[str] = set()
@@ -122,11 +136,11 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         for finding in test(model, item):
             if not reported.issuperset(finding.channels):
                 yield finding
-            if isinstance(finding.rank, str) or finding.rank > WARNING_EFFECT:
+            if finding.effect is None or finding.effect > WARNING_EFFECT:
                 reported.update(finding.channels)
 
 
-def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
+def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report large platform motions that a resonance dominates because there is no drag.
 
     Without drag a resonance has radiation damping alone, which is near zero for slow motions.
@@ -147,16 +161,19 @@ def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
         std_limit = 0.5 * basin_scale(model) if is_translation else np.radians(1)
         is_large = item.statistics.std[k] > std_limit
         if is_large and moments(peak_spectrum, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
-            ringing[channel] = f"{name} ({100 * ratio:.2g} %)"
+            ringing[channel] = f"{100 * ratio:.2g} %"
     if ringing:
-        text = (
-            "There is no drag, and an almost undamped resonance dominates"
-            f" {', '.join(ringing.values())} in {item.case.name!r}."
+        yield Finding(
+            "no_drag",
+            f"The {channel_phrase(*ringing)} in {item.case.name!r} is probably too large, because"
+            " the hull has no drag. A resonance with a damping of only"
+            f" {' and '.join(ringing.values())} of critical dominates the motion.",
+            size=len(ringing),
+            channels=list(ringing),
         )
-        yield Inaccuracy(WARNING, text, channels=list(ringing))
 
 
-def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
+def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report a resonance that is too narrow to become stationary within one sea state.
 
     A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max.
@@ -177,16 +194,18 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
     worst = fraction.argmax()
     if fraction[worst] > 0.1:
         channel = item.point.outputs.names[worst]
-        yield Inaccuracy(
-            fraction[worst],
-            f"An almost undamped resonance at {peak_omega[worst] / 2 / np.pi:.3g} Hz causes "
-            f"{100 * fraction[worst]:.0f} % of the variance of {channel} in "
-            f"{item.case.name!r}. It builds up for longer than a sea state lasts.",
+        yield Finding(
+            "not_stationary",
+            f"The {channel_phrase(channel)} in {item.case.name!r} is probably too large. An almost"
+            f" undamped resonance at {peak_omega[worst] / 2 / np.pi:.3g} Hz causes"
+            f" {100 * fraction[worst]:.0f} % of its variance, but needs longer to build up than a"
+            " sea state lasts.",
+            effect=fraction[worst],
             channels=[channel],
         )
 
 
-def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]:
+def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report an undamped resonance that holds a noticeable part of the variance of its motion.
 
     The model adds damping to such a motion, which represents the finite duration of a sea state.
@@ -202,10 +221,12 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Inaccuracy]
         # A resonance with the half-width 1 / duration has the variance π S_max / duration.
         share = np.pi / duration * spectrum.max() / moments(spectrum, omega, 0)
         if share > ALERT_TOLERANCE:
-            yield Inaccuracy(
-                share,
-                f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
-                f" time. The result is the mean over the first {duration / 3600:.2g} h.",
+            yield Finding(
+                f"growing_{dof}",
+                f"The {channel_phrase(channel)} in {item.case.name!r} keeps growing with time,"
+                " because its resonance is undamped. The result is the average over the first"
+                f" {duration / 3600:.2g} h.",
+                effect=share,
                 channels=[channel],
             )
 
@@ -239,16 +260,18 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
 
     change, name, natural, ratio = max(sensitivities, default=(0.0, "", 0.0, 0.0))
     if change > _SENSITIVE:
-        yield Inaccuracy(
-            change,
-            f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
-            f"of critical in {item.case.name!r}. Another {100 * DAMPING_MARGIN:g} % would reduce σ "
-            f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately.",
+        yield Finding(
+            "resonance",
+            f"The standard deviation of the {channel_phrase(name)} in {item.case.name!r} is"
+            f" uncertain by {100 * change:.0f} %. It depends on a resonance at"
+            f" {natural / 2 / np.pi:.3g} Hz whose damping is only {100 * ratio:.2g} % of critical,"
+            f" and a damping is not known to better than {100 * DAMPING_MARGIN:g} % of critical.",
+            effect=change,
             channels=[name],
         )
 
 
-@check("loads", "sampling_error", "NRealisations sets the number of wind records.", severity=INFO)
+@check("loads", "sampling_error", "For more records, raise NRealisations.", severity=INFO)
 def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report the rotor channel whose simulated σ has the largest standard error, if it is large.
 
@@ -260,10 +283,13 @@ def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         channel = ROTOR_CHANNELS[item.rotor.std_error.argmax()]
         k = item.statistics.index(channel)
         varies = item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k])
-        yield Inaccuracy(
-            error if varies and design_channels([channel]) else INFO,
-            f"The standard deviation of {channel} in {item.case.name!r} has a standard error of "
-            f"{100 * error:.2g} % with {len(item.rotor.signals.probability)} wind records.",
+        yield Finding(
+            "rotor",
+            f"The standard deviation of the {channel_phrase(channel)} in {item.case.name!r} has a"
+            f" random error of about {100 * error:.2g} %, because it comes from a simulation of"
+            f" {len(item.rotor.signals.probability)} wind records.",
+            effect=error if varies and design_channels([channel]) else None,
+            size=error,
             channels=[channel],
         )
 
@@ -285,7 +311,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
     omega = model.hydro.omega
     grid_low, grid_high = 2 * np.pi * np.array(_frequency_range(settings))
     ranges = (  # name, limits [rad/s], and the fraction of the energy that may lie outside
-        ("grid of frequencies", grid_low, grid_high, 0.05),
+        ("frequency grid", grid_low, grid_high, 0.05),
         ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.9),
     )
     for sea in case.seas:
@@ -294,10 +320,13 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
         for name, low, high, limit in ranges:
             outside = 1 - _variance(model, sea, low, high) / total
             if outside > limit:
-                yield (
-                    ERROR if outside > 0.9 else outside,  # a number is the estimated effect
-                    f"{100 * outside:.0f} % of the energy of the sea of {case.name!r} lies "
-                    f"outside the {name} ({low:.3g} to {high:.3g} rad/s).",
+                yield Finding(
+                    f"outside_{name.replace(' ', '_')}",
+                    f"The response to the waves of {case.name!r} is incomplete, because"
+                    f" {100 * outside:.0f} % of their energy lies outside the {name} ({low:.3g} to"
+                    f" {high:.3g} rad/s).",
+                    severity=ERROR if outside > 0.9 else None,
+                    effect=outside,
                 )
 
 
@@ -309,8 +338,9 @@ def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         exact = _variance(model, sea, grid[0], grid[-1])
         fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
         if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
-            yield (
-                abs(fraction - 1),  # the estimated effect, which sets the severity
-                f"The grid has too few frequencies for the sea of {case.name!r}: "
-                f"{100 * fraction:.0f} % of its energy.",
+            yield Finding(
+                "coarse_grid",
+                f"The response to the waves of {case.name!r} is inaccurate, because the frequency"
+                f" grid is so coarse that it holds {100 * fraction:.0f} % of their energy.",
+                effect=abs(fraction - 1),
             )

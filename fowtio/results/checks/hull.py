@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.morison import reversed_tapers
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import undiffracted_strips
 from model.conventions import PLATFORM_DOFS
@@ -36,7 +36,11 @@ FASTEST_WAVE = 3.0  # rad/s at full scale; above it, a sea has less than 0.5 % o
 @check("input", "draft_and_depth", "Check the water depth and the members.", severity=ERROR)
 def _depth(model: Model) -> Iterator[Finding]:
     if draft(model) >= model.depth:
-        yield f"The draft is {draft(model):.4g} m in {model.depth:g} m of water."
+        yield Finding(
+            "aground",
+            f"The hull stands on the seabed, because its draft is {draft(model):.4g} m in"
+            f" {model.depth:g} m of water.",
+        )
 
 
 @check("hydrodyn", "drag_coefficient", "Check Cd and AxCd of the members, and AddBQuad.")
@@ -46,16 +50,29 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6.
     """
     members = hydrodyn.members
-    for name, values, maximum in (
-        ("A drag coefficient", np.ravel([m.drag for m in members.segments]), 5.0),
-        ("The drag coefficient of an end plate", np.ravel([j.drag for j in members.joints]), 20.0),
+    for part, values, maximum, usual in (
+        ("member", np.ravel([m.drag for m in members.segments]), 5.0, "0.4 to 2"),
+        ("plate", np.ravel([j.drag for j in members.joints]), 20.0, "up to 10"),
     ):
+        cause = f"because the drag coefficient of a {part} is"
         if values.size and values.min() < 0:
-            yield ERROR, f"{name} is {values.min():g}, which adds energy."
+            yield Finding(
+                f"negative_of_{part}",
+                f"The drag adds energy to the motions, {cause} {values.min():g}.",
+                severity=ERROR,
+            )
         if values.size and values.max() > maximum:
-            yield f"{name} is {values.max():g}."
+            yield Finding(
+                f"large_of_{part}",
+                f"The damping of the motions may be too high, {cause} {values.max():g}. Usual"
+                f" values are {usual}.",
+            )
         if np.any((values > 0) & (values < 0.1)):
-            yield f"{name} is {values[values > 0].min():g}."
+            yield Finding(
+                f"small_of_{part}",
+                f"The damping of the motions may be too low, {cause} {values[values > 0].min():g}."
+                f" Usual values are {usual}.",
+            )
 
 
 @check("input", "drag_coefficient", "Check AddBQuad.")
@@ -68,13 +85,15 @@ def _quadratic_damping(model: Model) -> Iterator[Finding]:
     cube_drag = hydro.density / 2 * np.repeat([side**2, side**5], 3)
     for name, damping, usual in zip(PLATFORM_DOFS, quadratic, cube_drag, strict=True):
         if damping > 100 * usual > 0:
-            yield (
-                f"Additional quadratic damping in {name} is {damping:.3g}, {damping / usual:.2g}"
-                " times the drag of a cube with the hull's volume."
+            yield Finding(
+                f"quadratic_in_{name}",
+                f"The motion in {name} may be too small, because its additional quadratic damping"
+                f" of {damping:.3g} (SI units) is {damping / usual:.2g} times the drag of a cube"
+                " with the hull's volume.",
             )
 
 
-@check("hydrodyn", "tapered_member", "Expect differences from OpenFAST 5.0.")
+@check("hydrodyn", "tapered_member", "Expect this difference in a comparison with OpenFAST 5.0.")
 def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Report tapered members that meet two defects of HydroDyn, which fowtio does not reproduce."""
     members = hydrodyn.members
@@ -91,9 +110,12 @@ def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     }
     names = ", ".join(name for name in reversed_tapers(hydrodyn.input) if name in with_end_loads)
     if names:
-        yield (
-            f"HydroDyn exchanges the sections MPropSetID1 and MPropSetID2 in the end loads of the"
-            f" tapered members {names}; fowtio does not. Exchange their ends in the member table."
+        yield Finding(
+            "end_loads",
+            f"OpenFAST's end loads on the tapered members {names} differ from fowtio's, because"
+            " HydroDyn exchanges their sections MPropSetID1 and MPropSetID2. fowtio does not.",
+            remedy="For the same loads in OpenFAST 5.0, exchange the ends of these members in the"
+            " member table.",
         )
 
     # The second defect concerns round, tapered members with ballast or marine growth.
@@ -112,9 +134,11 @@ def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
         if not member.sides and np.ptp(member.diameters)
     }
     if cones:
-        yield (
-            "HydroDyn overestimates the moment of inertia of ballast (FillMList) and marine growth"
-            f" (MGThck) on the conical members {', '.join(cones)}; fowtio uses the exact value."
+        yield Finding(
+            "inertia",
+            "OpenFAST's natural periods can differ from fowtio's, because HydroDyn overestimates"
+            " the moment of inertia of ballast (FillMList) and marine growth (MGThck) on the"
+            f" conical members {', '.join(cones)}. fowtio uses the exact value.",
         )
 
 
@@ -140,72 +164,99 @@ def _in_waves(model: Model) -> HydroCoefficients:
 @check(
     "input",
     "coefficient_repair",
-    "Recompute these frequencies, with a lid if they are irregular. "
-    "HydroRepair False keeps finite values as they are.",
+    "Recompute these frequencies, with a lid if they are irregular. HydroRepair False keeps"
+    " finite values as they are.",
 )
 def _repairs(model: Model) -> Iterator[Finding]:
     for text, omega in model.hydro.notes:
-        if omega is not None:
-            in_waves = omega <= 4 * model.hydro.frequency_scale  # periods above 2.5 s for OC4
-            yield WARNING if in_waves else INFO, f"Hydrodynamic coefficients: {text}."
+        if omega is None:
+            continue
+        if omega <= 4 * model.hydro.frequency_scale:  # periods above 2.5 s for OC4
+            message = (
+                "The response to some waves is uncertain, because the hydrodynamic coefficients"
+                f" were repaired: {text}."
+            )
+            yield Finding("", message)
+        else:
+            message = (
+                "The hydrodynamic coefficients were repaired above the frequencies of usual"
+                f" waves: {text}."
+            )
+            yield Finding("", message, severity=INFO)
 
 
 @check("input", "coefficient_assumption", "")
 def _assumptions(model: Model) -> Iterator[Finding]:
     for text, omega in model.hydro.notes:
         if omega is None:
-            yield f"Hydrodynamic coefficients: {text}."
+            yield Finding("", f"The hydrodynamic forces rest on an assumption: {text}.")
 
 
 @check("input", "added_mass", "Check the radiation data (.1) and their length scale.")
 def _added_mass(model: Model) -> Iterator[Finding]:
     """Report added mass that is negative, asymmetric, or implausible for the displaced mass.
 
-    Published WAMIT data are symmetric within 3 %; added mass can be locally negative. A number
-    before a message is the estimated relative error, from which the severity follows.
+    Published WAMIT data are symmetric within 3 %; added mass can be locally negative.
     """
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
     if (minimum := minimum_eigenvalue(_in_waves(model).added_mass)) < -0.05:
-        yield (
-            -minimum,
-            f"The added mass is negative at some frequencies, by up to {-100 * minimum:.0f} % of"
-            " its largest value; usual causes are irregular frequencies and moonpools.",
+        yield Finding(
+            "negative",
+            "The response at some frequencies may be wrong, because the added mass is negative"
+            f" there, by up to {-100 * minimum:.0f} % of its largest value. Usual causes are"
+            " irregular frequencies and moonpools.",
+            effect=-minimum,
         )
     if (difference := asymmetry(hydro.added_mass)) > 0.05:
-        yield (
-            difference,
-            f"The added mass is not symmetric: values differ by {100 * difference:.0f} %.",
+        yield Finding(
+            "asymmetric",
+            "The coupling of the motions may be wrong, because the added mass is not symmetric:"
+            f" its values differ by {100 * difference:.0f} %.",
+            effect=difference,
         )
     if hydro.volume and hydro.volume > 0:
         ratio = np.diag(infinite)[:3] / (hydro.density * hydro.volume)  # surge, sway and heave
         if not (0.01 < ratio.max() < 10):  # spars 0.9, barges 3, heave plates 1.3
-            yield f"The largest added mass is {ratio.max():.3g} times the displaced mass."
+            yield Finding(
+                "size",
+                "The natural periods may be wrong, because the largest added mass is"
+                f" {ratio.max():.3g} times the displaced mass. Floaters have about 1 to 3 times.",
+            )
 
 
 @check("input", "radiation_damping", "Check the radiation data (.1).")
 def _radiation_damping(model: Model) -> Iterator[Finding]:
     """Report radiation damping that is missing, negative or asymmetric.
 
-    Rounding and panels leave up to 1 % in published data. A message may be preceded by its
-    severity, or by the estimated relative error, from which the severity follows.
+    Rounding and panels leave up to 1 % in published data.
     """
     hydro = model.hydro
     damping = hydro.radiation_damping
     if not np.any(damping):
         # A hull of strip-theory members is not expected to radiate waves.
         if hydro.members is None:
-            yield "The data have no radiation damping."
+            yield Finding(
+                "missing",
+                "Resonances in the range of the waves are too large, because the coefficients"
+                " have no radiation damping.",
+            )
         return
     if (minimum := minimum_eigenvalue(damping)) < -0.03:
-        yield (
-            ERROR if minimum < -0.3 else -minimum,
-            "The radiation damping is negative at some frequencies, by up to "
-            f"{-100 * minimum:.0f} % of its largest value.",
+        yield Finding(
+            "negative",
+            "Resonances can be too large or unstable, because the radiation damping is negative"
+            f" at some frequencies, by up to {-100 * minimum:.0f} % of its largest value.",
+            severity=ERROR if minimum < -0.3 else None,
+            effect=-minimum,
         )
     if (difference := asymmetry(damping)) > 0.05:
-        text = f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
-        yield difference, text
+        yield Finding(
+            "asymmetric",
+            "The coupling of the motions may be wrong, because the radiation damping is not"
+            f" symmetric: its values differ by {100 * difference:.0f} %.",
+            effect=difference,
+        )
 
 
 @check("input", "haskind", "Check that the .1 and .3 files have the same hull and length scale.")
@@ -223,10 +274,12 @@ def _haskind(model: Model) -> Iterator[Finding]:
     bad_dofs = [k for k in surge_to_pitch if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
     if bad_dofs:
         worst = max(bad_dofs, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
-        yield (
-            abs(np.sqrt(ratio[worst]) - 1),  # the effect: the relative error of the excitation
-            f"The excitation implies {ratio[worst]:.3g} times the radiation damping of the data in "
-            f"{PLATFORM_DOFS[worst]} (Haskind's relation).",
+        yield Finding(
+            "ratio",
+            f"The response in {PLATFORM_DOFS[worst]} may be wrong, because the wave forces and the"
+            " radiation damping contradict each other. By Haskind's relation, the forces imply"
+            f" {ratio[worst]:.3g} times the damping of the file.",
+            effect=abs(np.sqrt(ratio[worst]) - 1),  # the relative error of the excitation
         )
 
 
@@ -252,12 +305,13 @@ def _causality(model: Model) -> Iterator[Finding]:
     ]
     if bad_dofs:
         worst = max(bad_dofs, key=lambda k: fraction[k])
-        yield (
-            # The error relative to the RMS added mass sets the severity.
-            (consistency.spread / np.hypot(mean, variation))[worst, worst],
-            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
-            f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"
-            " damping (Kramers-Kronig relation).",
+        yield Finding(
+            "misfit",
+            f"The response in {PLATFORM_DOFS[worst]} may be wrong, because added mass and"
+            " radiation damping are inconsistent. By the Kramers-Kronig relation, the damping"
+            f" fails to explain {100 * fraction[worst]:.0f} % of the variation of the added mass.",
+            # The effect is the error relative to the RMS added mass.
+            effect=(consistency.spread / np.hypot(mean, variation))[worst, worst],
         )
 
 
@@ -280,8 +334,12 @@ def _another_hull(model: Model) -> Iterator[Finding]:
     ):
         # Braces in or out, and panels, make 1 % in the reference decks.
         if hydro.radiation_damping.any() and abs(of_members - of_file) > 0.1 * of_file:
-            text = f"The {name} of the coefficients is {of_file:.5g} {unit}, that of the members"
-            yield severity, f"{text} {of_members:.5g} {unit}."
+            yield Finding(
+                name.split()[-1],
+                f"The coefficients may belong to another hull: their {name} is {of_file:.5g}"
+                f" {unit}, whereas the members have {of_members:.5g} {unit}.",
+                severity=severity,
+            )
 
 
 @check("input", "another_hull", "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
@@ -302,17 +360,21 @@ def _long_waves(model: Model) -> Iterator[Finding]:
     if hydro.omega[lowest] ** 2 / hydro.gravity * hull_draft < 0.1 and stiffness > 0:
         force = float(np.median(np.abs(hydro.excitation[:, lowest, heave])))
         if not 0.7 < force / stiffness < 1.3:
-            yield (
-                f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the"
-                f" hydrostatic stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
+            yield Finding(
+                "long_wave_heave",
+                "The wave forces or the hydrostatic stiffness are wrong. In long waves, the heave"
+                " force per metre must equal the heave stiffness, but the force is"
+                f" {force / 1e3:.4g} kN/m and the stiffness {stiffness / 1e3:.4g} kN/m.",
             )
 
     fraction = surge_force_ratio(hydro, hull_draft)
     if fraction is not None and not 0.5 < fraction.real < 1.5:  # reference hulls: 0.79 to 0.99
-        yield (
-            f"In long waves the horizontal force is {abs(fraction):.2g} times that on the displaced"
-            f" water and its added mass, {np.degrees(np.angle(fraction)):.0f}° out of phase;"
-            " headings, order of motions or the sign of the phases are wrong."
+        yield Finding(
+            "long_wave_surge",
+            "The wave forces have wrong headings, a wrong order of motions or a wrong sign of the"
+            " phases. In long waves, the horizontal force must accelerate the displaced water and"
+            f" its added mass, but it is {abs(fraction):.2g} times as large, and"
+            f" {np.degrees(np.angle(fraction)):.0f}° out of phase.",
         )
 
 
@@ -336,12 +398,22 @@ def _seabed_near_keel(model: Model) -> Iterator[Finding]:
     other = model.hydro.contents.other_depth
     if other is None:
         return
-    text = f"The coefficients are those for a depth of {other:g} m instead of {model.depth:g} m."
+    depths = f"computed for a depth of {other:g} m, but the model has {model.depth:g} m"
     smaller, larger = (depth - draft(model) for depth in sorted((other, model.depth)))
     if smaller < min((model.hydro.volume or 0.0) ** (1 / 3), 0.8 * larger):
-        yield f"{text} The seabed is so near the keel that the added mass differs."
+        yield Finding(
+            "seabed_near_keel",
+            "The added mass in heave is wrong, because the seabed is near the keel, and the"
+            f" coefficients were {depths}.",
+        )
     else:
-        yield INFO, f"{text} Their wave numbers are checked in each load case.", ""
+        yield Finding(
+            "other_depth",
+            f"The coefficients were {depths}. Each load case is checked for the effect on its wave"
+            " forces.",
+            severity=INFO,
+            remedy="",
+        )
 
 
 @check("loads", "coefficient_depth", _RECOMPUTE)
@@ -363,14 +435,22 @@ def _wave_numbers(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     variance = (np.gradient(item.omega)[:, None] * spectra)[has_waves]
     effect = np.max(np.abs(of_file / of_model - 1) @ variance / variance.sum(0).clip(1e-300))
     if effect > 0.01:
-        yield (
-            ERROR if effect > _UNUSABLE_DEPTH else float(effect),
-            f"In {item.case.name!r}, the wave numbers at the {other:g} m of the coefficients differ"
-            f" by {100 * effect:.0f} % from those at {model.depth:g} m, and so do the wave forces.",
+        yield Finding(
+            "wave_numbers",
+            f"The wave forces in {item.case.name!r} are wrong by about {100 * effect:.0f} %,"
+            f" because the coefficients were computed for a depth of {other:g} m. The waves have"
+            f" other lengths at the model's {model.depth:g} m.",
+            severity=ERROR if effect > _UNUSABLE_DEPTH else None,
+            effect=effect,
         )
 
 
-@check("loads", "no_diffraction", "Set MCF in HydroDyn and MCFD in SeaState, or use fowtio loads.")
+@check(
+    "loads",
+    "no_diffraction",
+    "Switch on the MacCamy-Fuchs correction (MCF in HydroDyn and MCFD in SeaState), or use fowtio"
+    " loads, which adds it.",
+)
 def _thick_columns(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report a DEL of the tower that comes from waves too short for Morison's equation.
 
@@ -393,11 +473,12 @@ def _thick_columns(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     )
     excess = stated / max(diffracted, 1e-300) - 1
     if excess > WARNING_EFFECT:
-        yield Inaccuracy(
-            float(excess),
-            f"Morison's equation omits the diffraction of short waves by columns of"
-            f" {2 * radius:.3g} m. In {item.case.name!r}, the DEL of the tower-base moment is"
-            f" therefore about {100 * excess:.0f} % too high.",
+        yield Finding(
+            "tower",
+            f"The fatigue load (DEL) of the tower-base moment in {item.case.name!r} is about"
+            f" {100 * excess:.0f} % too high, because Morison's equation omits the diffraction of"
+            f" short waves by columns of {2 * radius:.3g} m diameter.",
+            effect=excess,
             channels=names,
         )
 

@@ -16,9 +16,21 @@ from fowtio.study.building.source import Source, source_of
 from model.turbine.structure.blade import BLADE_MODES
 
 _WARNINGS = {  # by state: code, start of the message, remedy
-    NOT_MODELLED: ("not_modelled", "Not modelled", ""),
-    UNKNOWN: ("unknown_input", "Unknown input", "Check its spelling and the OpenFAST version."),
-    UNREAD: ("unread_input", "Not read", "Check the file and the notes."),
+    NOT_MODELLED: (
+        "not_modelled",
+        "The results lack the effect of inputs that fowtio does not model",
+        "",
+    ),
+    UNKNOWN: (
+        "unknown_input",
+        "The results lack any effect of inputs that fowtio does not know",
+        "Check their spelling and the OpenFAST version.",
+    ),
+    UNREAD: (
+        "unread_input",
+        "The results lack any effect of inputs that fowtio could not read",
+        "Check the file and the notes.",
+    ),
 }
 
 
@@ -66,8 +78,12 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
     }
     yield from entry_alerts(source.inputs, concerned)
     for problem in source.deck.misplaced if source.deck else ():
-        remedy = "Restore the order of the lines."
-        yield Alert(severity=WARNING, code="input_order", message=str(problem), remedy=remedy)
+        yield Alert(
+            severity=WARNING,
+            code="input_order",
+            message=str(problem),
+            remedy="Restore the order of the lines.",
+        )
 
 
 def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) -> Iterator[Alert]:
@@ -93,12 +109,14 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
     # then has an estimated effect of 100 %.
     for (own_code, state, effect, case_names), entries in warnings.items():
         code, start, remedy = _WARNINGS[state]
-        message = f"{start}: {_listed([e for e in entries if not e.of])}. {effect}"
+        inputs_of_effect = [entry for entry in entries if not entry.of]
+        message = f"{start}: {_listed(inputs_of_effect)}. {effect}"
         if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
-            message += f" Also ignored: {', '.join(parameters)}."
+            message += f" Their parameters are ignored too: {', '.join(parameters)}."
         yield Alert(
             severity=WARNING,
             code=own_code or code,
+            kind=(inputs_of_effect or entries)[0].name,
             message=message,
             remedy=remedy,
             states=case_names,
@@ -106,7 +124,10 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
         )
 
     for k, entries in enumerate(notes.values(), 1):
-        message = f"Not modelled, with a small effect: {_listed(entries)}."
+        message = (
+            "fowtio ignores these inputs, whose effect on the results is small:"
+            f" {_listed(entries)}."
+        )
         remedy = "For the effects, see fowtio check --inputs." if k == len(notes) else ""
         yield Alert(severity=INFO, code="not_modelled", message=message, remedy=remedy)
 

@@ -13,8 +13,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
-from fowtio.report.quantities import compared_channels
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.report.quantities import channel_phrase, compared_channels
+from fowtio.results.checks.registry import Finding, check
 from model.catalogue import design_channels
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
@@ -44,9 +44,10 @@ def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Find
         if name not in ("heave", "roll", "pitch"):
             continue
         if w > omega[-1] * (1.5 if has_infinite_limit else 1.0) or w < 0.7 * omega[0]:
-            yield (
-                f"The natural frequency in {name}, {w:.3g} rad/s, lies outside the hydrodynamic "
-                f"data ({omega[0]:.3g} to {omega[-1]:.3g} rad/s)."
+            yield Finding(
+                f"resonance_in_{name}",
+                f"The resonance in {name} is uncertain, because its frequency of {w:.3g} rad/s"
+                f" lies outside the hydrodynamic data ({omega[0]:.3g} to {omega[-1]:.3g} rad/s).",
             )
 
 
@@ -84,12 +85,13 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
     if change.max() > ALERT_TOLERANCE:
         gap = f", with a gap near {np.median(omega[in_gap]):.2g} rad/s" if in_gap.any() else ""
         name = outputs.names[channels[change.argmax()]]
-        yield Inaccuracy(
-            change.max(),
-            f"The hydrodynamic coefficients reach from {hydro.omega[0]:.3g} to"
-            f" {hydro.omega[-1]:.3g} rad/s{gap}. The excitation of other frequencies is estimated,"
-            f" so the DEL of {name} in {item.case.name!r} is uncertain by about"
-            f" {100 * change.max():.0f} %.",
+        yield Finding(
+            "excitation",
+            f"The fatigue load (DEL) of the {channel_phrase(name)} in {item.case.name!r} is"
+            f" uncertain by about {100 * change.max():.0f} %. The hydrodynamic coefficients reach"
+            f" from {hydro.omega[0]:.3g} to {hydro.omega[-1]:.3g} rad/s{gap}, so the wave forces"
+            " at the other frequencies are estimated.",
+            effect=change.max(),
             channels=[name],
         )
 
@@ -141,10 +143,12 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
         # The force is taken to change by at most its own size over a quarter of a turn.
         to_nearest = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
         if to_nearest > np.radians(1):
-            yield (
-                to_nearest / (np.pi / 2),  # the estimated effect, which sets the severity
-                f"There are no second-order wave forces for {np.degrees(sea.heading):.3g}° in"
-                f" {case.name!r}: those of the nearest heading are rotated.",
+            yield Finding(
+                "rotated",
+                f"The wave drift in {case.name!r} is approximate, because there are no"
+                f" second-order wave forces for its heading of {np.degrees(sea.heading):.3g}°. The"
+                " forces of the nearest heading are rotated.",
+                effect=to_nearest / (np.pi / 2),
             )
 
 
@@ -182,11 +186,13 @@ def _drift_covers_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]
     )
     effect = offset / (np.linalg.norm([known.mean, known.std]) + offset)
     if effect > ALERT_TOLERANCE:
-        yield Inaccuracy(
-            effect,
-            f"The second-order forces reach from {drift.omega[0]:.3g} to {drift.omega[-1]:.3g}"
-            f" rad/s, and other waves cause no drift. In {item.case.name!r}, the mean offset lacks"
-            f" an estimated {offset:.2g} m, and the slow drift is too small.",
+        yield Finding(
+            "mean_drift",
+            f"The mean offset in {item.case.name!r} is an estimated {offset:.2g} m too small, and"
+            " the slow drift is too small too. The second-order forces reach from"
+            f" {drift.omega[0]:.3g} to {drift.omega[-1]:.3g} rad/s, and other waves cause no"
+            " drift.",
+            effect=effect,
             channels=COMPONENTS[OFFSET],
         )
 
@@ -203,15 +209,20 @@ def _drift_has_no_gap(model: Model, case: LoadCase) -> Iterator[Finding]:
         return
     in_gap = _in_gaps(model, drift.omega, omega)
     if (share := variances[in_gap].sum() / variances.sum()) > ALERT_TOLERANCE:
-        yield (
-            share,
-            f"The second-order forces have no data near {np.median(omega[in_gap]):.2g} rad/s. They"
-            f" are interpolated for {100 * share:.0f} % of the variance of the waves in"
-            f" {case.name!r}.",
+        yield Finding(
+            "gap",
+            f"The wave drift in {case.name!r} is uncertain, because the second-order forces have"
+            f" no data near {np.median(omega[in_gap]):.2g} rad/s. They are interpolated for"
+            f" {100 * share:.0f} % of the variance of the waves.",
+            effect=share,
         )
     for k, direction in enumerate((np.cos(drift.heading), np.sin(drift.heading))):
         if np.abs(direction).max() > 0.1 and not drift.mean[..., k].any():
-            yield f"The second-order forces have no mean drift in {PLATFORM_DOFS[k]}."
+            yield Finding(
+                f"none_in_{PLATFORM_DOFS[k]}",
+                "The mean offset is too small, because the second-order forces have no mean drift"
+                f" in {PLATFORM_DOFS[k]}.",
+            )
 
 
 @check("case", "drift_range", _EXTEND_QTF)
@@ -228,10 +239,12 @@ def _sum_forces_cover_waves(model: Model, case: LoadCase) -> Iterator[Finding]:
         variances[(omega < forces.omega[0]) | (omega > forces.omega[-1])].sum() / variances.sum()
     )
     if share > ALERT_TOLERANCE:
-        yield (
-            share,
-            f"The sum-frequency forces reach from {forces.omega[0]:.3g} to {forces.omega[-1]:.3g}"
-            f" rad/s, and lack {100 * share:.0f} % of the variance of the waves in {case.name!r}.",
+        yield Finding(
+            "sum_frequencies",
+            f"The high-frequency response in {case.name!r} is too small, because the sum-frequency"
+            f" forces lack {100 * share:.0f} % of the variance of the waves. They reach from"
+            f" {forces.omega[0]:.3g} to {forces.omega[-1]:.3g} rad/s.",
+            effect=share,
         )
 
 
@@ -260,11 +273,15 @@ def _missing_pairs(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             if pairs @ np.diagonal(filled, steps) > _NOTICEABLE * pairs.sum():
                 affected.append(name)
     if affected:
-        yield Inaccuracy(
-            WARNING if {"heave", "roll", "pitch"}.intersection(affected) else INFO,
-            "The second-order file lacks pairs of periods that excite the resonances in"
-            f" {', '.join(affected)}. Newman's approximation replaces them, which suits surge, sway"
-            " and yaw, but can underestimate the slow motions in heave, roll and pitch greatly.",
+        is_vertical = not {"heave", "roll", "pitch"}.isdisjoint(affected)
+        outcome = "can be much too small" if is_vertical else "are approximate"
+        yield Finding(
+            "newman",
+            f"The slow motions in {', '.join(affected)} {outcome}, because the second-order file"
+            " lacks the pairs of periods that excite them. Newman's approximation replaces these"
+            " pairs, and suits only surge, sway and yaw.",
+            severity=WARNING if is_vertical else INFO,
+            size=len(affected),
             channels=[MOTION_CHANNELS[dof][0] for dof in affected],
         )
 
@@ -281,11 +298,13 @@ def _triangles_agree(model: Model, case: LoadCase) -> Iterator[Finding]:
             continue
         errors = _exchange_errors(forces, case)
         if errors.max() > ALERT_TOLERANCE:
-            yield (
-                errors.max(),
-                f"The two triangles of the second-order forces ({forces.source}) contradict each"
-                f" other. In {PLATFORM_DOFS[errors.argmax()]}, the force of {case.name!r} changes"
-                f" by {100 * errors.max():.0f} % when the two periods of each pair are exchanged.",
+            yield Finding(
+                "sums" if forces.sums else "differences",
+                f"The second-order force in {PLATFORM_DOFS[errors.argmax()]} is uncertain by"
+                f" {100 * errors.max():.0f} % in {case.name!r}. It changes by this much when the"
+                f" two periods of each pair are exchanged, so the two triangles of {forces.source}"
+                " contradict each other.",
+                effect=errors.max(),
             )
 
 

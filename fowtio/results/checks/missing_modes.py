@@ -12,8 +12,8 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_modes, turbine_table
 from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS, STRUCTURE_FLAGS
-from fowtio.report.quantities import channel_label
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.report.quantities import channel_phrase
+from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 
 _ACROSS = np.sin(np.radians(10.0))  # waves that are further from the wind load the tower sideways
@@ -85,9 +85,12 @@ def _missing_modes(model: Model, case: LoadCase) -> Iterator[Finding]:
         flag = (STRUCTURE_FLAGS | ROTOR_FLAGS)[dof]
         cause = f"the model lacks {mode.name}, although {flag} is True in {elastodyn.path.name}"
         if not mode.matters(case):
-            yield INFO, f"With little effect in these conditions, {cause}.", ""
+            text = f"It has little effect in these conditions that {cause}."
+            yield Finding(dof, text, severity=INFO, remedy="")
             continue
         channels = tuple(c for c in mode.channels if has_root_moments or not c.startswith("Root"))
-        loads = "; ".join(f"{channel_label(name).lower()} ({name})" for name in channels)
-        text = f"Fatigue loads can be wrong by {100 * mode.effect:.0f} %, because {cause}."
-        yield Inaccuracy(mode.effect, f"{text} This concerns: {loads}.", remedy, channels)
+        text = (
+            f"The fatigue loads of the {channel_phrase(*channels)} can be wrong by"
+            f" {100 * mode.effect:.0f} %, because {cause}."
+        )
+        yield Finding(dof, text, effect=mode.effect, remedy=remedy, channels=channels)

@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, WARNING_EFFECT
+from fowtio.alerts import INFO, WARNING_EFFECT
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.results.checks.registry import Finding, check
 from model.loads.line_tension import shape_effects
 from model.mooring.lumped_mass import can_be_integrated
 from model.mooring.spans import omitted_tension, solve_spans
@@ -41,11 +41,11 @@ def _if_moored(find: Callable[[Model, MooringSystem], Iterator[Finding]]) -> Cal
 def _in_equilibrium(
     find: Callable[[MooringSystem, MooringState, str], Iterator[Finding]],
 ) -> Callable:
-    """Give a check the moorings of an operating point, their state and its label, if it has any."""
+    """Give a check the moorings of an operating point, their state and its conditions, if any."""
 
     def at_point(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         if point.system.mooring is not None and point.mean.mooring is not None:
-            yield from find(point.system.mooring, point.mean.mooring, point.label.lower())
+            yield from find(point.system.mooring, point.mean.mooring, point.conditions)
 
     return at_point
 
@@ -75,18 +75,25 @@ def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     limit = max(basin_scale(model), 0.01 * mooring.depth)
     raised = [k for k in mooring.points["fixed"] if height[k] > limit]
     if raised and _is_of_springs(mooring):
-        yield INFO, "The moorings are horizontal springs above the seabed, as in a wave basin.", ""
+        yield Finding(
+            "springs",
+            "The moorings are taken as horizontal springs above the seabed, as in a wave basin.",
+            severity=INFO,
+            remedy="",
+        )
     elif raised:
         first, *others = raised
         names = mooring.point_names
-        also = f"; also above it: {_listed(names, others)}" if others else ""
-        yield (
-            f"Anchor {names[first]} (Z = {mooring.position[first, 2]:.4g} m) is "
-            f"{height[first]:.4g} m above the seabed (WtrDpth){also}."
+        also = f" These anchors are above it too: {_listed(names, others)}." if others else ""
+        yield Finding(
+            "raised",
+            f"Tensions and mooring stiffness may be wrong, because anchor {names[first]} (Z ="
+            f" {mooring.position[first, 2]:.4g} m) is {height[first]:.4g} m above the seabed"
+            f" (WtrDpth).{also}",
         )
 
 
-@check("input", "mooring_depth", "Check WtrDpth of the deck and of its mooring file.")
+@check("input", "mooring_depth", "Give the same WtrDpth to the hull and to the mooring file.")
 @_if_moored
 def _depth(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report moorings whose water depth differs from that of the hull.
@@ -95,7 +102,11 @@ def _depth(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """
     depth = mooring.depth
     if abs(depth - model.depth) > 0.01 * model.depth:
-        yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m (WtrDpth)."
+        yield Finding(
+            "other_depth",
+            f"Tensions or wave forces are wrong, because the moorings are in {depth:g} m of water,"
+            f" but the hull is in {model.depth:g} m (WtrDpth).",
+        )
 
 
 @check("input", "constants", "Use the same values for moorings and hydrodynamics.")
@@ -106,12 +117,16 @@ def _constants(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     Rounded values differ by less than 1 %; fresh water and sea water differ by 2.5 %.
     """
     for name, value, hull, unit in (
-        ("Water density", mooring.density, model.density, "kg/m³"),
-        ("Gravity", mooring.gravity, model.gravity, "m/s²"),
+        ("water density", mooring.density, model.density, "kg/m³"),
+        ("gravity", mooring.gravity, model.gravity, "m/s²"),
     ):
         if abs(value - hull) > 0.01 * hull:
-            text = f"{name} is {value:g} {unit} for the moorings, but {hull:g} {unit} for the hull."
-            yield abs(value / hull - 1), text
+            yield Finding(
+                f"{name.split()[-1]}_of_moorings",
+                f"The weight of the lines in water may be wrong, because the {name} is {value:g}"
+                f" {unit} for the moorings, but {hull:g} {unit} for the hull.",
+                effect=abs(value / hull - 1),
+            )
 
 
 @check("input", "fairleads", "Check the coordinates of the fairleads.")
@@ -128,10 +143,20 @@ def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
         name = mooring.point_names[k]
         x, y, z = mooring.position[k]
         if z > freeboard + 0.01 or (keel > 0 and z < -1.2 * keel):
-            where = f"the hull reaches from {-keel:.3g} m to {freeboard:.3g} m"
-            yield f"Fairlead {name} is at z = {z:.4g} m; {where}."
+            yield Finding(
+                "height",
+                f"The moorings' moments may be wrong, because fairlead {name} at z = {z:.4g} m is"
+                f" outside the hull, which reaches from {-keel:.3g} m to {freeboard:.3g} m.",
+                size=abs(z),
+            )
         if side > 0 and np.hypot(x, y) > 5 * side:
-            yield f"Fairlead {name} is {np.hypot(x, y):.4g} m from the tower axis."
+            yield Finding(
+                "distance",
+                f"The moorings' moments may be wrong, because fairlead {name} is"
+                f" {np.hypot(x, y):.4g} m from the tower axis, which is far for a hull of this"
+                " size.",
+                size=np.hypot(x, y),
+            )
 
 
 @check("input", "asymmetric_moorings", "Check for a missing line or a wrong property.")
@@ -151,10 +176,12 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     total = max(float(state.fairlead_horizontal.sum()), 0.01 * float(state.fairlead_tension.sum()))
     pull = float(np.hypot(*state.force[:2]))  # the resultant of surge and sway
     if pull > 0.03 * total:
-        yield (
-            pull / total,  # the estimated effect, which sets the severity
-            f"The moorings exert a net horizontal force of {pull / 1000.0:.4g} kN on the"
-            f" undisplaced platform, {100 * pull / total:.0f} % of the horizontal line tensions.",
+        yield Finding(
+            "net_force",
+            "The floater has an offset even in calm conditions, because the moorings pull it"
+            f" sideways with {pull / 1000.0:.4g} kN. That is {100 * pull / total:.0f} % of the sum"
+            " of their horizontal tensions.",
+            effect=pull / total,
         )
 
     # Unequal lines at the fairleads may be the cause. Power cables are not compared.
@@ -166,7 +193,12 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
         values = np.asarray(values)[at_fairlead] if any(at_fairlead) else values
         if len(values) > 1 and values.max() > 1.005 * values.min() and pull > 0.003 * total:
             span = f"{values.min():.4g} to {values.max():.4g} {unit}"
-            yield INFO, f"The lines differ in {name.replace('_', ' ')}: {span}."
+            yield Finding(
+                name,
+                "The moorings are not symmetric, because the lines differ in"
+                f" {name.replace('_', ' ')}, from {span}.",
+                severity=INFO,
+            )
 
 
 @check("input", "line_properties", "Check mass, diameter, EA and length of the lines.")
@@ -183,18 +215,28 @@ def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     area = np.pi / 4 * mooring.diameter**2
     friction = mooring.seabed_friction
     density, ratio = mass / area, stiffness / mass
-    for bad, text, values, unit in (
+    for kind, bad, text, values, unit in (
         # polyester 1000, steel 7850, chain with the diameter of its bar 25,000
-        ((density < 700) | (density > 40e3), "a density of", density, "kg/m³"),
+        ("density", (density < 700) | (density > 40e3), "a density of", density, " kg/m³"),
         # chain 4e6, steel 2.7e7, synthetic ropes up to 1e8
-        ((ratio < 5e5 * basin_scale(model)) | (ratio > 2e8), "EA over mass of", ratio, "N m/kg"),
-        ((friction < 0) | (friction > 3), "a seabed friction of", friction, ""),
+        (
+            "stiffness",
+            (ratio < 5e5 * basin_scale(model)) | (ratio > 2e8),
+            "a ratio of EA to mass of",
+            ratio,
+            " N m/kg",
+        ),
+        ("friction", (friction < 0) | (friction > 3), "a seabed friction of", friction, ""),
     ):
         if np.any(bad):
             k = np.flatnonzero(bad)
             lines = _listed(mooring.line_names, k)
-            subject = f"Line {lines} has" if len(k) == 1 else f"Lines {lines} have"
-            yield f"{subject} {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
+            subject = f"line {lines} has" if len(k) == 1 else f"lines {lines} have"
+            yield Finding(
+                kind,
+                f"Tensions and mooring stiffness may be wrong, because {subject} {text}"
+                f" {values[k[0]]:.4g}{unit}. No usual chain, wire or rope has that.",
+            )
 
 
 @check("point", "mooring_lines", "Check length and mass of the lines, and the anchors.")
@@ -203,8 +245,8 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     """Report lines that are overstretched, slack, or lifted at the anchor in the equilibrium.
 
     Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %. Drag anchors are laid for
-    little or no uplift, which concerns the design and not the accuracy. `where` is the label of the
-    operating point.
+    little or no uplift, which concerns the design and not the accuracy. `where` gives the
+    conditions of the operating point.
     """
     strain, beyond_table = _fairlead_strain(mooring, state)
     fibre = mooring.mass_per_length < _FIBRE_DENSITY * np.pi / 4 * mooring.diameter**2
@@ -218,16 +260,42 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
     uplift = np.where(is_catenary, _anchor_uplift(mooring, state, fibre), 0.0)
 
-    for bad, severity, text in (
-        (stretched, WARNING, f"stretched by {100 * (strain * stretched).max():.1f} %"),
-        (beyond_table, WARNING, "beyond the tension-strain table, whose last slope is continued"),
-        (slack & is_catenary, WARNING, "slack, with almost no horizontal tension"),
-        (uplift > 10, INFO, f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
-    ):
-        if np.any(bad):
-            names = _listed(mooring.line_names, np.flatnonzero(bad))
-            subject = f"Line {names} is" if np.sum(bad) == 1 else f"Lines {names} are"
-            yield severity, f"{subject} {text} ({where})."
+    def subject(is_concerned: np.ndarray) -> str:
+        names = _listed(mooring.line_names, np.flatnonzero(is_concerned))
+        return f"line {names} is" if np.sum(is_concerned) == 1 else f"lines {names} are"
+
+    if stretched.any():
+        largest = strain[stretched].max()
+        yield Finding(
+            "stretched",
+            f"The moorings may break {where}, because {subject(stretched)} stretched by"
+            f" {100 * largest:.1f} %.",
+            size=largest,
+        )
+    if beyond_table.any():
+        yield Finding(
+            "beyond_table",
+            f"Tensions are uncertain {where}, because {subject(beyond_table)} beyond the"
+            " tension-strain table, whose last slope is continued.",
+            size=strain[beyond_table].max(),
+        )
+    if (is_slack := slack & is_catenary).any():
+        yield Finding(
+            "slack",
+            f"The moorings may be too soft {where}, because {subject(is_slack)} slack, with almost"
+            " no horizontal tension.",
+            size=is_slack.sum(),
+        )
+    if (is_lifted := uplift > 10).any():
+        yield Finding(
+            "lifted",
+            f"An anchor is pulled upwards {where}, because {subject(is_lifted)} lifted off the"
+            f" seabed, at an angle of {uplift.max():.0f}°.",
+            severity=INFO,
+            size=uplift.max(),
+            remedy="A drag anchor cannot take this load. If the anchors are of that kind, use"
+            " longer or heavier lines.",
+        )
 
 
 def _fairlead_strain(mooring: MooringSystem, state: MooringState) -> tuple[np.ndarray, np.ndarray]:
@@ -268,9 +336,11 @@ def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterato
     above = free[state.point_position[free, 2] > 0]  # z above still water
     if len(above):
         names = _listed(mooring.point_names, above)
-        yield (
-            f"Point {names} of the moorings is above the water ({where}), but has "
-            "the buoyancy of a submerged point."
+        yield Finding(
+            "point",
+            f"Tensions are wrong {where}, because point {names} of the moorings is above the"
+            " water, but keeps the buoyancy of a submerged point.",
+            size=state.point_position[above, 2].max(),
         )
 
     buoyant = np.flatnonzero(mooring.weight_per_length < 0)
@@ -281,9 +351,12 @@ def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterato
     # A line counts only if it rises above both of its ends too.
     emerged = [k for k in buoyant if height[k].max() > max(0.0, *height[k, [0, -1]])]
     for k in emerged:
-        yield (
-            f"Line {mooring.line_names[k]} rises {height[k].max():.3g} m above the water "
-            f"({where}), but has the buoyancy of a submerged line."
+        yield Finding(
+            "line",
+            f"Tensions are wrong {where}, because line {mooring.line_names[k]} rises"
+            f" {height[k].max():.3g} m above the water, but keeps the buoyancy of a submerged"
+            " line.",
+            size=height[k].max(),
         )
 
 
@@ -300,10 +373,12 @@ def _light_lines(mooring: MooringSystem, state: MooringState, where: str) -> Ite
     lines = np.flatnonzero((omitted > 0.05) & ~power_cables(mooring))
     if len(lines):
         names = _listed(mooring.line_names, lines)
-        yield (
-            omitted[lines].max(),  # the relative error of the tension, which sets the severity
-            f"The current deflects line {names} sideways ({where}). Its drag acts to "
-            "first order only, so the mean tension is too low by more than 5 %.",
+        yield Finding(
+            "deflected",
+            f"The mean tension of line {names} is more than 5 % too low {where}, because the"
+            " current deflects the line sideways. The model has only the first-order effect of"
+            " this drag.",
+            effect=omitted[lines].max(),
         )
 
 
@@ -314,7 +389,6 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
 
     A seabed that is higher by 1 % of the depth changes the tension by about as much.
 
-    A finding is that relative error and a message. `where` is the label of the operating point.
     """
     if mooring.bathymetry is None:
         return
@@ -328,10 +402,12 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
     is_grounded = (fraction > first) & (fraction < last)
     error = np.where(is_grounded, np.abs(height), -height).max(axis=1)
     for k in np.flatnonzero(error > 0.01 * mooring.depth):
-        yield (
-            error[k] / mooring.depth,
-            f"Line {mooring.line_names[k]} lies on a straight seabed between its ends, from which "
-            f"the bathymetry differs by {error[k]:.3g} m ({where}).",
+        yield Finding(
+            "uneven",
+            f"The tension of line {mooring.line_names[k]} is uncertain {where}, because the model"
+            " has a straight seabed between its ends. The bathymetry differs from this by"
+            f" {error[k]:.3g} m.",
+            effect=error[k] / mooring.depth,
         )
 
 
@@ -360,11 +436,12 @@ def _shape_findings(item: LoadCaseResult, *, integrated: bool) -> Iterator[Findi
     lines, _ = mooring.legs[effects.argmax()]
     if effects.max() > WARNING_EFFECT:
         fairleads = tension_names(len(mooring.line_names))
-        yield Inaccuracy(
-            effects.max(),
-            f"The shape of line {_listed(mooring.line_names, lines)} changes much in"
-            f" {item.case.name!r}, as it does in shallow water. The DEL of its tension can be a"
-            " fifth too low.",
+        yield Finding(
+            "shape",
+            f"The fatigue load (DEL) of the tension of line {_listed(mooring.line_names, lines)}"
+            f" can be a fifth too low in {item.case.name!r}. The shape of the line changes greatly"
+            " as the floater moves, which is typical of shallow water.",
+            effect=effects.max(),
             channels=[fairleads[k] for k in lines],
         )
 
@@ -378,17 +455,36 @@ def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     options = model.options
     for cable in item.cables:
         assert model.mooring is not None
-        line = f"Line {model.mooring.line_names[cable.line]} in {item.case.name!r}"
+        subject = f"The cable (line {model.mooring.line_names[cable.line]}) in {item.case.name!r}"
         if not cable.converged:
-            yield f"{line}: no mean shape with bending was found; its loads are a catenary's."
+            yield Finding(
+                "no_shape",
+                f"{subject} has the loads of a catenary, because no mean shape with bending was"
+                " found.",
+            )
         if (lowest := cable.tension_min.min()) < 0:
-            yield f"{line} is expected to be in compression, by {-lowest / 1e3:.3g} kN."
+            yield Finding(
+                "compression",
+                f"{subject} may buckle, because it is expected to be in compression, by"
+                f" {-lowest / 1e3:.3g} kN.",
+                size=-lowest,
+            )
         tension, curvature = cable.utilisation(options.cable_tension, options.cable_radius)
         if tension and tension > 1:
-            yield f"{line} is expected to reach {tension:.2f} times CableTension."
+            yield Finding(
+                "tension",
+                f"{subject} is overloaded: it is expected to reach {tension:.2f} times"
+                " CableTension.",
+                size=tension,
+            )
         if curvature and curvature > 1:
             radius = 1 / cable.curvature_max.max()
-            yield f"{line} is expected to bend to a radius of {radius:.3g} m, below CableRadius."
+            yield Finding(
+                "curvature",
+                f"{subject} is bent too sharply: it is expected to reach a radius of {radius:.3g}"
+                " m, which is below CableRadius.",
+                size=curvature,
+            )
 
 
 @check(
@@ -397,10 +493,21 @@ def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 def _unused_limits(model: Model) -> Iterator[Finding]:
     given = model.options.cable_tension or model.options.cable_radius
     if given and not (model.mooring and model.mooring.cables.any()):
-        yield "CableTension and CableRadius have no effect: no dynamic line has an EI."
+        yield Finding(
+            "cable_limits",
+            "CableTension and CableRadius have no effect, because no dynamic line has a bending"
+            " stiffness (EI).",
+        )
 
 
-@check("input", "no_moorings", "Name the mooring file in the deck (CompMooring).")
+@check(
+    "input",
+    "no_moorings",
+    "Name the mooring file in the deck (CompMooring), or in the study (MooringFile).",
+)
 def _no_moorings(model: Model) -> Iterator[Finding]:
     if model.mooring is None:
-        yield "The deck has no moorings: the floater drifts freely in surge, sway and yaw."
+        yield Finding(
+            "adrift",
+            "The floater drifts freely in surge, sway and yaw, because it has no moorings.",
+        )

@@ -1,37 +1,35 @@
 """Registry of the plausibility checks.
 
-A check is a generator of sentences on what it found, registered with its code, its severity and
-what to do.
+A check is a generator of findings. It is registered with its code, its severity and what to do.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
-from typing import Any, NamedTuple
+from dataclasses import KW_ONLY, dataclass
+from typing import Any
 
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert, severity_of
 
 
-class Inaccuracy(NamedTuple):
-    """A finding that a limit of the model can make some `channels` wrong.
+@dataclass(frozen=True)
+class Finding:
+    """What a check has found; see `Alert` for the attributes.
 
-    Without a `remedy`, that of the check applies.
+    Without a `severity`, the `effect` decides on it. Without either, and without a `remedy`, those
+    of the check apply.
     """
 
-    rank: str | float
-    text: str
+    kind: str
+    message: str
+    _: KW_ONLY
+    severity: str | None = None
+    effect: float | None = None
+    size: float = 0.0
     remedy: str | None = None
     channels: Sequence[str] = ()
-
-
-Finding = str | tuple[str | float, str] | tuple[str | float, str, str] | Inaccuracy
-"""A sentence, or the first fields of an `Inaccuracy`.
-
-The rank is a severity, or the estimated `Alert.effect`, from which the severity follows.
-"""
 
 
 @dataclass(frozen=True)
@@ -50,6 +48,21 @@ class PlausibilityCheck:
     severity: str
     remedy: str
     find: Callable[..., Iterator[Finding]]
+
+    def alert(self, finding: Finding, cases: Sequence[str]) -> Alert:
+        """Return a finding of this check as an alert on the named load cases."""
+        effect = None if finding.effect is None else float(finding.effect)
+        return Alert(
+            severity=finding.severity or (self.severity if effect is None else severity_of(effect)),
+            code=self.code,
+            kind=finding.kind,
+            message=finding.message,
+            remedy=self.remedy if finding.remedy is None else finding.remedy,
+            states=tuple(cases),
+            effect=effect,
+            size=float(finding.size),
+            channels=tuple(finding.channels),
+        )
 
 
 CHECKS: dict[str, list[PlausibilityCheck]] = {  # by subject, with the arguments of its checks
@@ -93,19 +106,5 @@ def run_checks(
         if codes and registered.code not in codes:
             continue
         with np.errstate(all="ignore"):
-            for finding in registered.find(*arguments):
-                parts = (registered.severity, finding) if isinstance(finding, str) else finding
-                rank, text, remedy, channels = Inaccuracy(*parts)
-                effect = None if isinstance(rank, str) else float(rank)
-                alerts.append(
-                    Alert(
-                        severity=str(rank) if effect is None else severity_of(effect),
-                        code=registered.code,
-                        message=text,
-                        remedy=registered.remedy if remedy is None else remedy,
-                        states=tuple(cases),
-                        effect=effect,
-                        channels=tuple(channels),
-                    )
-                )
+            alerts += [registered.alert(finding, cases) for finding in registered.find(*arguments)]
     return alerts

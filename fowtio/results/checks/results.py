@@ -7,11 +7,11 @@ from itertools import compress
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT, Alert, first_few, require_plausible
+from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT, Alert, require_plausible
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.quantities import dof_label, tension_channels
+from fowtio.report.quantities import channel_phrase, dof_label, tension_channels
 from fowtio.results.checks.equilibrium import (
     STALL_REMEDY,
     is_rotor_mode,
@@ -19,7 +19,7 @@ from fowtio.results.checks.equilibrium import (
     stall_drives,
 )
 from fowtio.results.checks.hull import basin_scale, cube_side, draft
-from fowtio.results.checks.registry import Finding, Inaccuracy, check
+from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.catalogue import Location, design_channels, located_at
 from model.conventions import dof_unit
@@ -70,15 +70,21 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             size = f"{np.degrees(amplitude):.2g}°" if is_rotation else f"{amplitude:.2g} m"
             text = f"{text} Drag limits its amplitude to {size}."
             if ratio > -DAMPING_MARGIN:
-                yield INFO, text, "This is within the accuracy of the aerodynamic damping."
+                yield Finding(
+                    name,
+                    text,
+                    severity=INFO,
+                    size=-ratio,
+                    remedy="This damping is within the accuracy of the aerodynamic model.",
+                )
             else:
-                yield WARNING, text, remedy
+                yield Finding(name, text, severity=WARNING, size=-ratio, remedy=remedy)
         elif (growth := _growth(item, name, ratio)) < 1:
             duration = item.settings.duration
             slowly = f"A disturbance grows by {100 * np.expm1(growth):.2g} % in {duration:g} s."
-            yield WARNING, f"{text} {slowly}", remedy
+            yield Finding(name, f"{text} {slowly}", severity=WARNING, size=-ratio, remedy=remedy)
         else:
-            yield ERROR, text, remedy
+            yield Finding(name, text, size=-ratio, remedy=remedy)
 
 
 def _growth(item: LoadCaseResult, mode: str, ratio: float) -> float:
@@ -121,11 +127,13 @@ def require_stable(point: OperatingPoint, response: Response, case_name: str) ->
         Alert(
             severity=ERROR,
             code="unstable",
+            kind=name,
             message=text,
             remedy=_more_damping(point, name),
             states=(case_name,),
+            size=-ratio,
         )
-        for name, _, text in _unstable_modes(point, response, case_name)
+        for name, ratio, text in _unstable_modes(point, response, case_name)
         if is_rotor_mode(name) or not drag_acts or small_limit_cycle(point, name) is None
     )
 
@@ -157,17 +165,24 @@ def has_drag(point: OperatingPoint) -> bool:
     return bool(len(point.system.drag) or np.any(point.system.quadratic_damping))
 
 
-@check("loads", "rotor_convergence", "Check the controller gains; compare with OpenFAST.")
+@check(
+    "loads",
+    "rotor_convergence",
+    "Check the controller's gains, and compare the load case with fowtio openfast.",
+)
 def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report if the iteration between rotor simulation and floater has not converged.
 
     The passes do not converge if the controller drives a strong limit cycle.
     """
     if item.rotor is not None and not item.rotor.residual < PASS_TOLERANCE:
-        yield (
-            f"The force 'rotor' did not converge in {item.rotor.passes} passes of the closed-loop "
-            f"simulation of {item.case.name!r}: its residual is {item.rotor.residual:.2g}, and the "
-            f"tolerance is {PASS_TOLERANCE:g}. The fore-aft responses are uncertain."
+        yield Finding(
+            "passes",
+            f"The fore-aft responses in {item.case.name!r} are uncertain, because the iteration"
+            " between the rotor's simulation and the floater did not converge in"
+            f" {item.rotor.passes} passes. Its residual is {item.rotor.residual:.2g}, and the"
+            f" tolerance is {PASS_TOLERANCE:g}.",
+            size=item.rotor.residual,
         )
 
 
@@ -186,7 +201,7 @@ def shutdown_speed(model: Model, rated: float) -> float:
     return discon.shutdown_speed if discon and discon.shutdown_speed else _SHUTDOWN * rated
 
 
-@check("loads", "overspeed", "Check gains and floating feedback of the controller.")
+@check("loads", "overspeed", "Check the gains and the floating feedback of the controller.")
 def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report an expected maximum rotor speed above that at which the turbine shuts down.
 
@@ -199,14 +214,19 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     highest = float(item.statistics.maximum[item.statistics.index("RotSpeed")])
     if highest > limit:
         rpm = 30 / np.pi
-        yield (
-            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.case.name!r},"
-            f" {highest / rated:.2f} times its rated speed. Turbines shut down at about"
-            f" {limit * rpm:.3g} rpm, but a shutdown is not modelled."
+        origin = "according to the controller's file"
+        if limit == _SHUTDOWN * rated:
+            origin = f"which is taken as {_SHUTDOWN:g} times the rated speed"
+        yield Finding(
+            "shutdown",
+            f"The loads of {item.case.name!r} lack a likely shutdown. The rotor is expected to"
+            f" reach {highest * rpm:.3g} rpm, or {highest / rated:.2f} times its rated speed. The"
+            f" turbine would shut down at {limit * rpm:.3g} rpm, {origin}.",
+            size=highest,
         )
 
 
-@check("loads", "large_motion", f"The model is linear. {_SIMULATE}")
+@check("loads", "large_motion", _SIMULATE)
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report expected maxima of heel, yaw, offset and heave that are large for a linear model.
 
@@ -221,25 +241,34 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if large := [
         f"{label} of {angle:.0f}°" for label, angle in angles.items() if angle > LARGE_ANGLE
     ]:
-        yield Inaccuracy(
-            ERROR if max(angles.values()) > 60 else WARNING,
-            f"In {case_name!r}, the floater reaches a {' and a '.join(large)}. The extremes of its"
-            " motions and of all loads can be wrong by tens of per cent.",
+        yield Finding(
+            "rotation",
+            f"The extremes of all motions and loads in {case_name!r} can be wrong by tens of per"
+            f" cent, because the floater reaches a {' and a '.join(large)}. The model is linear,"
+            f" and suits angles up to {LARGE_ANGLE:g}°.",
+            severity=ERROR if max(angles.values()) > 60 else WARNING,
+            size=max(angles.values()),
             channels=[*design_channels(names), "PtfmYaw"],
         )
     depth = model.depth
     if (offset := largest.get(OFFSET, 0.0)) > LARGE_OFFSET * depth:
-        yield Inaccuracy(
-            ERROR if offset > depth else WARNING,
-            f"The expected maximum offset in {case_name!r} is {offset:.0f} m in {depth:g} m of"
-            " water, so the offsets and the tensions are uncertain.",
+        yield Finding(
+            "offset",
+            f"The offsets and tensions in {case_name!r} are uncertain, because the expected"
+            f" maximum offset of {offset:.0f} m is large for a linear model in {depth:g} m of"
+            " water.",
+            severity=ERROR if offset > depth else WARNING,
+            size=offset,
             channels=[*COMPONENTS[OFFSET], *located_at(names, Location.FAIRLEAD)],
         )
     size = max(draft(model), cube_side(model.hydro))
     if (heave := largest.get("PtfmHeave", 0.0)) > size:
-        yield (
-            ERROR,
-            f"The expected maximum heave in {case_name!r} is {heave:.0f} m, more than the hull.",
+        yield Finding(
+            "heave",
+            f"The results of {case_name!r} are not valid, because the expected maximum heave of"
+            f" {heave:.0f} m exceeds the size of the hull.",
+            severity=ERROR,
+            size=heave,
         )
 
 
@@ -269,20 +298,32 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     # A tower base less than 1 m above the water stands for the whole platform, and is not checked.
     # `basin_scale` is this height [m]: 1 at full scale, and less for a basin model.
     if crest > height > basin_scale(model):
-        text = f"A crest of {crest:.1f} m reaches the tower base"
-        yield f"{text}, {height:.1f} m above still water, in {case_name!r}."
+        yield Finding(
+            "crest",
+            f"The loads of {case_name!r} lack the impact of waves on the tower. The highest crest"
+            f" is expected {crest:.1f} m above the hull's mean waterline, but the tower base is"
+            f" only {height:.1f} m above it.",
+            size=crest - height,
+        )
     if 0 < keel < crest:
-        yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
+        yield Finding(
+            "keel",
+            f"The loads of {case_name!r} lack slamming, although the keel leaves the water. The"
+            f" keel is {keel:.1f} m deep, and the deepest trough relative to the hull is expected"
+            f" at {crest:.1f} m.",
+            size=crest - keel,
+            remedy="Increase the draft, or check this sea with a nonlinear model.",
+        )
 
 
-@check("loads", "slack_line", "Slack lines cause snap loads; check them with fowtio openfast.")
+@check("loads", "slack_line", "Check the snap loads with fowtio openfast.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if model.mooring is not None:
         yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)
 
 
-def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Iterator[str]:
-    """Yield a message on the line that is most likely to go slack, given the statistics `s`.
+def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Iterator[Finding]:
+    """Report the line that is most likely to go slack, given the statistics `s`.
 
     It is reported if the probability exceeds 5 %, which is worth a simulation.
     """
@@ -290,9 +331,13 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
         worst = int(ratios.argmax())
         amplitude, rate = _slack_amplitudes(s)
         chance = exceedance(amplitude, mean=0.0, std=1.0, rate=rate, duration=s.duration)
-        yield (
-            f"Line {line_names[worst]} goes slack in {case_name!r} with a probability of "
-            f"{100 * chance[worst]:.0f} % in {s.duration:g} s."
+        yield Finding(
+            "slack",
+            f"The tension of line {line_names[worst]} lacks possible snap loads. The line goes"
+            f" slack in {case_name!r} with a probability of {100 * chance[worst]:.0f} % within"
+            f" {s.duration:g} s.",
+            size=chance[worst],
+            channels=[s.names[tension_channels(s.names)[worst]]],
         )
 
 
@@ -351,17 +396,23 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         # Each line is taken at its own design point.
         static = mooring_state(mooring, positions).fairlead_tension[:, lines].diagonal()
     except ValueError:
-        yield f"The mooring lines have no solution at the extreme offsets of {item.case.name!r}."
+        yield Finding(
+            "no_solution",
+            f"The maximum tensions of {item.case.name!r} may be much too low, because the lines"
+            " cannot reach the floater at its extreme offsets.",
+        )
         return
 
     shortfall = np.where(static > 0, 1 - tensions.maximum / static, 0.0)
     k = shortfall.argmax()
     if shortfall[k] > WARNING_EFFECT:
-        yield Inaccuracy(
-            shortfall[k],
-            f"A line is pulled taut in {item.case.name!r}: at the extreme offset, the static "
-            f"tension {tensions.names[k]} is {static[k] / tensions.maximum[k]:.2f} times its "
-            f"expected maximum. Maximum and DEL can be {100 * shortfall[k]:.0f} % too low.",
+        yield Finding(
+            "taut",
+            f"The maximum and the fatigue load (DEL) of {channel_phrase(tensions.names[k])} in"
+            f" {item.case.name!r} can be {100 * shortfall[k]:.0f} % too low, because the line is"
+            " pulled taut. At the extreme offset, its static tension is"
+            f" {static[k] / tensions.maximum[k]:.2f} times the reported maximum.",
+            effect=shortfall[k],
             channels=list(compress(tensions.names, shortfall > WARNING_EFFECT)),
         )
 
@@ -377,12 +428,15 @@ def _rare_offsets(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         return
     fairleads = located_at(item.statistics.names, Location.FAIRLEAD)
     if skewed := [name for name in fairleads if item.statistics[name].skewness > _SKEWED_TENSION]:
-        text = (
-            f"In {item.case.name!r}, a few large offsets dominate the DEL of {first_few(skewed)}, "
-            "because the moorings stiffen. The DELs of all lines can be a tenth too low, "
-            "and that of a single hour can be more than twice as large."
+        yield Finding(
+            "skewed",
+            f"The fatigue loads (DELs) of all line tensions in {item.case.name!r} can be a tenth"
+            " too low. The moorings stiffen in a few large offsets, which dominate the damage of"
+            f" {channel_phrase(*skewed[:3])}. In a single hour, a DEL can be more than twice the"
+            " average.",
+            size=max(item.statistics[name].skewness for name in skewed),
+            channels=fairleads,
         )
-        yield Inaccuracy(WARNING, text, channels=fairleads)
 
 
 @check("loads", "stiffening", _SIMULATE)
@@ -412,11 +466,13 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
         # The stiffness along the unit vector a is aᵀ K a, with the matrix K of each side.
         low, high = sorted(on_both_sides @ axis @ axis)
         if high > _STIFFENING * low:
-            yield Inaccuracy(
-                _STIFFENING_EFFECT * (high / low - 1),
-                f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
-                f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
-                "the standard deviations of offset and tensions may be too large.",
+            yield Finding(
+                "stiffness",
+                f"The standard deviations of offset and tensions in {item.case.name!r} may be too"
+                " large, because the moorings are far from linear. Within one standard deviation"
+                f" of the offset, which is {std:.1f} m, their stiffness grows from {low / 1e3:.0f}"
+                f" to {high / 1e3:.0f} kN/m.",
+                effect=_STIFFENING_EFFECT * (high / low - 1),
                 channels=[
                     *COMPONENTS[OFFSET],
                     *located_at(item.statistics.names, Location.FAIRLEAD),

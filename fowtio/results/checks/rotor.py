@@ -7,16 +7,16 @@ from itertools import compress
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.alerts import INFO, Alert
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.resonance import tower_margin
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import turbine_model, underestimated_channels
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
-from fowtio.report.quantities import dof_label
+from fowtio.report.quantities import channel_phrase, dof_label
 from fowtio.results.checks.equilibrium import is_rotor_mode
-from fowtio.results.checks.registry import Finding, Inaccuracy, check, run_checks
+from fowtio.results.checks.registry import Finding, check, run_checks
 from fowtio.study.building.source import source_of
 from fowtio.study.operability import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
@@ -50,9 +50,10 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         return
     aerodynamic, structural = model.aerodynamics.blade.radius[-1], model.rotor.node_radius[-1]
     if abs(aerodynamic / structural - 1) > 0.02:
-        yield (
-            f"The blade ends {aerodynamic:.4g} m from the rotor apex in AeroDyn, but "
-            f"{structural:.4g} m in ElastoDyn."
+        yield Finding(
+            "blade_length",
+            f"Thrust and blade loads may be wrong, because the blade ends {aerodynamic:.4g} m from"
+            f" the rotor apex in AeroDyn, but {structural:.4g} m from it in ElastoDyn.",
         )
 
 
@@ -71,28 +72,33 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     is_operating = point.operation.parked is None and point.operation.wind_speed > 0
     if not is_operating or point.controlled is not None:
         return
-    held = "Rotor speed and blade pitch are held constant"
     if point.wind is not None and point.turbine.rotor_speed:
-        text = (
-            f"{held}. In turbulent wind, a controller changes the variation of thrust, surge, "
-            "pitch and tower moments by tens of per cent."
+        yield Finding(
+            "turbulent",
+            "The variation of thrust, surge, pitch and tower moments in turbulent wind can be"
+            " wrong by tens of per cent, because the turbine has no controller. Rotor speed and"
+            " blade pitch are held constant.",
+            channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"),
         )
-        yield Inaccuracy(WARNING, text, channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"))
     elif point.turbine.rotor_speed:
-        yield INFO, f"{held}.", ""  # needs no remedy
+        text = (
+            "Rotor speed and blade pitch are held constant, because the turbine has no controller."
+        )
+        yield Finding("steady", text, severity=INFO, remedy="")
 
 
 @check("point", "no_blade_data", "Set TurbineModel to blades, which needs EDFile or a Deck.")
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report the channels whose variation is underestimated without blade elements."""
     if channels := underestimated_channels(model, point.operation):
-        text = (
-            "The DELs of side-side and vertical loads and of the nacelle's accelerations can be too"
-            f" low by two thirds ({', '.join(channels)}), and the other DELs by a quarter. The"
-            " turbine has constant matrices, which lack the periodic loads of the blades and a part"
-            " of their turbulent loads."
+        yield Finding(
+            "matrices",
+            "The fatigue loads (DELs) of side-side and vertical loads and of the nacelle's"
+            f" accelerations ({', '.join(channels)}) can be two thirds too low, and the other DELs"
+            " a quarter too low. The turbine has constant matrices, which lack the periodic loads"
+            " of the blades and a part of their turbulent loads.",
+            channels=channels,
         )
-        yield Inaccuracy(WARNING, text, channels=channels)
 
 
 @check("point", "generic_rotor", "For design loads in storms, name AeroDyn's file (AeroFile).")
@@ -103,12 +109,14 @@ def _generic_rotor_in_storm(model: Model, point: OperatingPoint) -> Iterator[Fin
     """
     is_generic = model.aerodynamics is not None and model.aerodynamics.is_generic
     if is_generic and point.system.linear_turbine.stalls:
-        text = (
-            "Single motions and loads of the parked or idling turbine can be wrong by 40 %, and by"
-            " a factor of two or more if the yaw error exceeds 10°. The generic rotor is fitted to"
-            " the operating turbine, which tells little about stall and the drag of the tower."
+        yield Finding(
+            "storm",
+            "Single motions and loads of the parked or idling turbine can be wrong by 40 %, and"
+            " by a factor of two or more if the yaw error exceeds 10°. Its blades are generic"
+            " ones, fitted to the operating turbine, which tells little about stall and the drag"
+            " of the tower.",
+            channels=design_channels(point.outputs.names),
         )
-        yield Inaccuracy(WARNING, text, channels=design_channels(point.outputs.names))
 
 
 @check("point", "rotor_fit", "Add a linearisation near this wind speed, or name the AeroFile.")
@@ -127,7 +135,7 @@ def _fitted_at_lower_wind(model: Model, point: OperatingPoint) -> Iterator[Findi
             "The mean offset, heel and tower moment can be wrong by 15 %, because the"
             f" linearisations up to {highest:g} m/s tell little about the drag of the tower."
         )
-        yield Inaccuracy(WARNING, text, channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"))
+        yield Finding("low_wind", text, channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"))
 
 
 def _acting_controller(model: Model, point: OperatingPoint) -> str:
@@ -138,12 +146,18 @@ def _acting_controller(model: Model, point: OperatingPoint) -> str:
     return ""
 
 
-@check("point", "generic_controller", "Check its stability margins with fowtio tune.")
+@check(
+    "point",
+    "generic_controller",
+    "If you have the real controller, name it as ControllerFile. Otherwise, check the stability"
+    " margins with fowtio tune.",
+)
 def _generic_controller(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if _acting_controller(model, point) == GENERIC:
-        yield (
-            "The turbine has a generic controller (GenericController). With its real controller, "
-            "rotor speed, platform pitch and tower loads can differ by tens of per cent."
+        yield Finding(
+            "generic",
+            "Rotor speed, platform pitch and tower loads can differ by tens of per cent from the"
+            " real turbine's, because the study uses a generic controller (GenericController).",
         )
 
 
@@ -165,11 +179,18 @@ def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Findin
     library = servodyn.discon.controller.source
     if _acting_controller(model, point) != library:
         return
-    text = f"The library {library} is taken to be the baseline controller of the NREL 5 MW turbine"
+    text = (
+        f"fowtio takes the library {library} to be the baseline controller of the NREL 5 MW turbine"
+    )
     if is_ambiguous(library):
-        yield WARNING, f"{text} with its gains for land, because {why_not_rosco(servodyn)}."
+        yield Finding(
+            "ambiguous",
+            f"All results in operation may be for the wrong controller. {text} with its gains for"
+            f" land, because {why_not_rosco(servodyn)}.",
+        )
     else:
-        yield INFO, f"{text} with the gains that were published under this name."
+        text += ", with the gains that were published under this name."
+        yield Finding("published", text, severity=INFO)
 
 
 @check("point", "minimum_pitch", "Set PC_MinPit 0.00001 rad below PC_FinePit.", INFO)
@@ -186,10 +207,11 @@ def _rounded_minimum_pitch(model: Model, point: OperatingPoint) -> Iterator[Find
         return
     fine, lowest = controller.pitch.fine, controller.pitch.lowest
     if float(np.float32(fine)) < lowest <= fine:
-        yield (
-            "In single precision, PC_FinePit is rounded to below PC_MinPit. ROSCO 2.10 then "
-            "switches its wind speed estimator off at fine pitch, which the model does not. Below "
-            "rated wind speed, OpenFAST's rotor can therefore be a tenth slower."
+        yield Finding(
+            "rounded",
+            "OpenFAST's rotor can be a tenth slower than fowtio's below rated wind speed. In"
+            " single precision, PC_FinePit is rounded to below PC_MinPit, and ROSCO 2.10 then"
+            " switches its wind speed estimator off at fine pitch. fowtio does not.",
         )
 
 
@@ -201,10 +223,13 @@ def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     model has AeroDyn's, and its design channels are as accurate as in other load cases.
     """
     if (induction := point.system.linear_turbine.lull_induction) > TURBULENT_WAKE:
-        yield (
-            f"The axial induction reaches {induction:.2f} in the lulls of the wind "
-            f"({point.label.lower()}), so the rotor enters the turbulent wake state. The mean "
-            "power and the damping of the blade modes are less certain than in other load cases."
+        yield Finding(
+            "lulls",
+            "The mean power and the damping of the blade modes are less certain than usual"
+            f" {point.conditions}. In the lulls of the wind, the axial induction reaches"
+            f" {induction:.2f}, so the rotor enters the turbulent wake state, for which the thrust"
+            " is empirical.",
+            size=induction,
         )
 
 
@@ -215,45 +240,46 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     A rotor stops where its torque changes sign; the model averages over a revolution.
     """
     if point.system.linear_turbine.may_stop:
-        text = (
-            f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
-            " so the rotor can come to rest at one azimuth. The results are averaged over all "
-            "azimuths; the rotor speed and the loads of a single blade differ at rest, and the "
-            "platform yaw can be larger."
+        yield Finding(
+            "may_stop",
+            "The rotor speed, the loads of a single blade and the platform's yaw are uncertain"
+            f" {point.conditions}. The idling rotor can come to rest at one azimuth, where its"
+            " torque changes sign, but the results are averaged over all azimuths.",
+            size=point.wind_speed,
+            channels=("RotSpeed", "RootMxb1", "RootMyb1", "PtfmYaw"),
         )
-        yield Inaccuracy(WARNING, text, channels=("RotSpeed", "RootMxb1", "RootMyb1", "PtfmYaw"))
 
 
 @check("point", "edgewise", "Simulate the load case, with unsteady aerofoils.")
 def _rotor_instability(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    if cause := _unstable_rotor(point):
-        text = (
-            f"{cause} ({point.label.lower()}). The loads omit this instability, so those of the"
-            " blades and the yaw bearing, and the acceleration of the nacelle, can be several times"
-            " the stated ones. The DELs of the tower base can be a third too low."
+    if (instability := _unstable_rotor(point)) is not None:
+        kind, cause, ratio = instability
+        yield Finding(
+            kind,
+            "The loads of blades and yaw bearing, and the nacelle's acceleration, can be several"
+            f" times the reported ones {point.conditions}. The fatigue loads of the tower base can"
+            f" be a third too low. {cause}: its damping is {100 * ratio:.2g} % of critical. The"
+            " loads omit this instability.",
+            size=-ratio,
+            channels=(*_SHAKEN, *_TOWER_MOMENTS),
         )
-        yield Inaccuracy(WARNING, text, channels=(*_SHAKEN, *_TOWER_MOMENTS))
 
 
-def _unstable_rotor(point: OperatingPoint) -> str:
-    """Describe an unstable rotor mode, or else a blade with negative damping at some azimuth.
+def _unstable_rotor(point: OperatingPoint) -> tuple[str, str, float] | None:
+    """Return kind, description and damping ratio of an unstable rotor mode or blade, if any.
 
     The modes of a rotor that is not locked are averages, so each azimuth is checked as well.
     """
     modes = point.modes
     ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
     if ratios.min(initial=0.0) < -1e-4:
-        return (
-            f"The mode '{dof_label(modes.names[ratios.argmin()])}' is unstable: its damping is "
-            f"{100 * ratios.min():.2g} % of critical"
-        )
+        label = dof_label(modes.names[ratios.argmin()])
+        return "mode", f"The mode '{label}' is unstable", ratios.min()
     azimuth, ratio = point.system.linear_turbine.least_damped_blade or (0.0, 0.0)
     if ratio < 0:
-        return (
-            f"A blade at an azimuth of {np.degrees(azimuth):.0f}° vibrates in stalled flow: its"
-            f" damping is {100 * ratio:.2g} % of critical"
-        )
-    return ""
+        text = f"A blade at an azimuth of {np.degrees(azimuth):.0f}° vibrates in stalled flow"
+        return "blade", text, ratio
+    return None
 
 
 @check("point", "blade_stall", "Simulate several seeds with fowtio simulate or fowtio openfast.")
@@ -264,13 +290,15 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """
     share = point.system.linear_turbine.stalled_share
     if share > _STALLED and not _unstable_rotor(point):
-        text = (
-            f"Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the "
-            f"time ({point.label.lower()}). If it vibrates, the edgewise moment RootMxb1, the "
-            "moments at the yaw bearing and the acceleration of the nacelle can be several times "
-            "the stated ones."
+        yield Finding(
+            "gusts",
+            "The edgewise blade moment (RootMxb1), the moments at the yaw bearing and the"
+            f" nacelle's acceleration can be several times the reported ones {point.conditions}."
+            f" Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the"
+            " time, and it can vibrate.",
+            size=share,
+            channels=_SHAKEN,
         )
-        yield Inaccuracy(WARNING, text, channels=_SHAKEN)
 
 
 @check("loads", "non_gaussian", "Check these extremes with fowtio simulate.")
@@ -292,27 +320,35 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
     changes = np.abs(loads.largest) / gaussian - 1
     is_uncertain = (np.abs(changes) > _LARGE_CORRECTION) & (loads.nonlinearity == 1)
     if is_uncertain.any():
-        listed = ", ".join(
-            f"{name} by {100 * change:+.0f} %"
-            for name, change in compress(zip(names, changes, strict=True), is_uncertain)
-        )
-        yield Inaccuracy(
-            np.abs(changes[is_uncertain]).max() / 2,
-            f"In {item.case.name!r}, skewness and kurtosis change the peaks ({listed}). Such a "
-            "large correction can be overstated by half.",
-            channels=list(compress(names, is_uncertain)),
+        channels = list(compress(names, is_uncertain))
+        corrections = " and ".join(f"{100 * change:+.0f} %" for change in changes[is_uncertain])
+        yield Finding(
+            "peaks",
+            f"The expected peak of the {channel_phrase(*channels)} in {item.case.name!r} is"
+            f" uncertain. It includes a correction of {corrections} for a response that is not"
+            " Gaussian, and up to half of so large a correction can be in error.",
+            effect=np.abs(changes[is_uncertain]).max() / 2,
+            channels=channels,
         )
 
 
-@check("point", "tower_resonance", "fowtio loads judges the margins and the fatigue.", INFO)
+@check(
+    "point",
+    "tower_resonance",
+    "To check the frequency margin and the fatigue, run fowtio loads.",
+    INFO,
+)
 def _tower_resonance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report a tower mode near a harmonic of the mean rotor speed, whose loads are included."""
     speed = abs(point.turbine.rotor_speed)
     margin = tower_margin(model, point, [speed])
     if margin is not None and margin.value < REQUIRED_MARGIN:
-        yield (
-            f"The mode '{dof_label(margin.mode)}' at {margin.frequency / (2 * np.pi):.3f} Hz has a "
-            f"margin of {100 * margin.value:.1f} % to {margin.order}P at "
-            f"{margin.order * speed / (2 * np.pi):.3f} Hz ({point.label.lower()}); DNV-ST-0126 "
-            f"asks for {100 * REQUIRED_MARGIN:g} %. The loads include this resonance."
+        yield Finding(
+            f"{margin.mode}_at_{margin.order}P",
+            f"The rotor excites the tower near resonance {point.conditions}, and the loads include"
+            f" this. The mode '{dof_label(margin.mode)}' at {margin.frequency / (2 * np.pi):.3f}"
+            f" Hz is {100 * margin.value:.1f} % from {margin.order}P at"
+            f" {margin.order * speed / (2 * np.pi):.3f} Hz, whereas DNV-ST-0126 asks for a margin"
+            f" of {100 * REQUIRED_MARGIN:g} %.",
+            size=-margin.value,
         )

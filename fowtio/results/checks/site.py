@@ -22,11 +22,17 @@ def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
     """Report a site that is shallower than the draft, or whose depth differs from the deck's."""
     keel = draft(model)
     if keel >= site.depth:
-        yield (ERROR, f"The draft is {keel:.4g} m; {site.path.name} has {site.depth:g} m of water.")
+        yield Finding(
+            "aground",
+            f"The hull stands on the seabed, because its draft is {keel:.4g} m, and"
+            f" {site.path.name} has {site.depth:g} m of water.",
+            severity=ERROR,
+        )
     elif abs(site.depth / model.depth - 1) > _DEEPER:
-        yield (
-            f"{site.path.name} has {site.depth:g} m of water, the deck {model.depth:g} m. Moorings"
-            " and waves are those of the deck's depth."
+        yield Finding(
+            "other_depth",
+            "Moorings and wave loads do not suit the site, because they are computed for the"
+            f" model's depth of {model.depth:g} m. {site.path.name} has {site.depth:g} m of water.",
         )
 
 
@@ -38,7 +44,8 @@ def _site_hub(model: Model, site: Site) -> Iterator[Finding]:
     """
     height = model.structure.hub_height
     if abs(height / site.hub_height - 1) > 0.01:
-        yield (
-            f"The wind of the site is that at the hub of the deck, {height:.4g} m above still"
-            f" water; HubHeight of the site file is {site.hub_height:g} m."
+        yield Finding(
+            "other_height",
+            f"The wind speeds of the site are converted to the model's hub, which is {height:.4g}"
+            f" m above still water. HubHeight of the site file is {site.hub_height:g} m.",
         )

@@ -26,9 +26,11 @@ def _gyration(model: Model) -> Iterator[Finding]:
     platform, volume = model.platform, model.hydro.volume
     smallest, middle, largest = np.linalg.eigvalsh(platform.inertia)
     if largest > 1.05 * (smallest + middle):
-        yield (
-            f"The platform's largest moment of inertia, {largest:.4g} kg m², exceeds the sum of"
-            " the other two, which is physically impossible."
+        yield Finding(
+            "impossible",
+            "The natural periods in roll, pitch or yaw are wrong, because the platform's largest"
+            f" moment of inertia, {largest:.4g} kg m², exceeds the sum of the other two. That is"
+            " physically impossible.",
         )
     if not volume:
         return
@@ -36,9 +38,11 @@ def _gyration(model: Model) -> Iterator[Finding]:
     minima = (0.2, 0.2, 0.1)  # over the cube root of the volume
     for name, radius, minimum in zip(("roll", "pitch", "yaw"), radii, minima, strict=True):
         if not minimum < radius / volume ** (1 / 3) < 2.5:
-            yield (
-                f"The platform's radius of gyration in {name} is {radius:.3g} m; its displacement "
-                f"is that of a cube of {volume ** (1 / 3):.3g} m."
+            yield Finding(
+                name,
+                f"The natural period in {name} may be wrong, because the platform's radius of"
+                f" gyration of {radius:.3g} m is unusual for its size. Its displacement equals a"
+                f" cube of {volume ** (1 / 3):.3g} m.",
             )
 
 
@@ -48,15 +52,20 @@ def _centre_of_mass(model: Model) -> Iterator[Finding]:
     x, y, z = model.platform.centre
     keel, top = -draft(model), max(model.tower.base_height, 0.0)
     if keel < 0 and not 1.1 * keel <= z <= top:
-        yield (
-            f"The platform's centre of mass, z = {z:.4g} m, is outside the hull, "
-            f"{keel:.4g} to {top:.3g} m."
+        yield Finding(
+            "height",
+            "The stability in roll and pitch may be wrong, because the platform's centre of mass"
+            f" at z = {z:.4g} m is outside the hull, which reaches from {keel:.4g} to {top:.3g} m.",
         )
     hull_size = cube_side(model.hydro)  # zero if the displaced volume is unknown
     buoyancy = model.hydro.centre_of_buoyancy
     distance = np.hypot(x, y) if buoyancy is None else np.hypot(x - buoyancy[0], y - buoyancy[1])
     if hull_size and distance > hull_size:
-        yield f"The platform's centre of mass is {distance:.3g} m beside the centre of buoyancy."
+        yield Finding(
+            "beside",
+            f"The mean heel may be wrong, because the platform's centre of mass is {distance:.3g}"
+            " m beside the centre of buoyancy.",
+        )
 
 
 @check("rotor", "rotor_mass", "Check the masses of nacelle, hub and blades.")
@@ -70,9 +79,11 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
     mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
     area = np.pi / 4 * rotor.diameter**2
     if not model.equivalent_structure and not 10 < mass / area / basin_scale(model) < 60:
-        yield (
-            f"Nacelle and rotor weigh {mass / 1000.0:.4g} t, {mass / area:.3g} kg per square metre"
-            " of swept area; 15 to 30 is usual."
+        yield Finding(
+            "top_mass",
+            "The tower's frequencies and loads may be wrong, because nacelle and rotor weigh"
+            f" {mass / 1000.0:.4g} t. That is {mass / area:.3g} kg per square metre of swept area,"
+            " and 15 to 30 kg/m² is usual.",
         )
 
 
@@ -90,31 +101,42 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
 
     radius = rotor.diameter / 2
     overhang, _, above = rotor.apex
+    consequence = "The loads at the tower top may be wrong, because"
     if overhang * rotor.tilt < 0:
-        yield (
-            "The rotor tilts towards the tower: OverHang and ShftTilt have different signs, but"
-            " both are negative for upwind rotors."
+        yield Finding(
+            "tilt_sign",
+            f"{consequence} the rotor tilts towards the tower. OverHang and ShftTilt have"
+            " different signs, but both are negative for upwind rotors.",
         )
-    for name, angle in (("shaft tilt", rotor.tilt), ("cone", rotor.cone)):
+    for name, angle in (("tilt", rotor.tilt), ("cone", rotor.cone)):
         if abs(np.degrees(angle)) > 15:
-            yield f"The {name} is {np.degrees(angle):.3g}°."
+            text = (
+                f"{consequence} the rotor's {name} angle of {np.degrees(angle):.3g}° is unusually"
+                " large."
+            )
+            yield Finding(name, text)
 
     # The maxima are fractions of the rotor radius.
-    for name, value, maximum in (
-        ("rotor centre is {} m from the tower axis", abs(overhang), 0.2),
-        ("rotor centre is {} m above the tower top", above, 0.15),
-        (
-            "nacelle's centre of mass is {} m from the tower top",
-            np.linalg.norm(structure.nacelle.centre),
-            0.2,
-        ),
-        ("hub has a radius of {} m", rotor.node_radius[0], 0.15),
-        ("hub has a radius of gyration of {} m", _gyration_radius(rotor), 0.1),
+    nacelle_distance = np.linalg.norm(structure.nacelle.centre)
+    for kind, phrase, value, maximum in (
+        ("overhang", "rotor centre is {} m from the tower axis", abs(overhang), 0.2),
+        ("shaft_height", "rotor centre is {} m above the tower top", above, 0.15),
+        ("nacelle", "nacelle's centre of mass is {} m from the tower top", nacelle_distance, 0.2),
+        ("hub_radius", "hub has a radius of {} m", rotor.node_radius[0], 0.15),
+        ("hub_inertia", "hub has a radius of gyration of {} m", _gyration_radius(rotor), 0.1),
     ):
         if value > maximum * radius:
-            yield f"The {name.format(f'{value:.3g}')} with a rotor of {2 * radius:.4g} m diameter."
+            yield Finding(
+                kind,
+                f"{consequence} the {phrase.format(f'{value:.3g}')}. That is much for a rotor of"
+                f" {2 * radius:.4g} m diameter.",
+            )
     if rotor.hub_mass < 0.15 * blade_mass:  # 0.34 to 1.4 in reference turbines
-        yield f"The hub weighs {rotor.hub_mass:.4g} kg, the blades {blade_mass:.4g} kg."
+        yield Finding(
+            "hub_mass",
+            f"{consequence} the hub weighs only {rotor.hub_mass:.4g} kg, whereas the blades weigh"
+            f" {blade_mass:.4g} kg.",
+        )
 
 
 def _is_lumped(structure: TurbineStructure) -> bool:
@@ -136,7 +158,11 @@ def _blade_mass(model: Model) -> Iterator[Finding]:
     mass, length = rotor.node_mass.sum(), rotor.diameter / 2
     upper_limit = 0.2 if length > 30 else 1.0  # kg/m³
     if not _is_lumped(model.structure) and not 0.015 < mass / length**3 < upper_limit:
-        yield f"A blade of {length:.3g} m weighs {mass / 1e3:.3g} t."
+        yield Finding(
+            "blade_mass",
+            "The blade loads and the rotor's inertia may be wrong, because a mass of"
+            f" {mass / 1e3:.3g} t is unusual for a blade of {length:.3g} m.",
+        )
 
 
 @check("rotor", "blade_modes", "Fit the polynomials again, for example to the modes of BModes.")
@@ -154,11 +180,13 @@ def _blade_modes(model: Model) -> Iterator[Finding]:
     for mode, name, omega, exact in zip(BLADE_MODES, names, assumed, true, strict=True):
         is_free = model.dofs == ALL_DOFS or any(dof.startswith(mode) for dof in model.dofs)
         if is_free and (error := abs(omega / exact - 1)) > 0.1:
-            yield (
-                INFO if mode == "flap2" else error,
-                f"The polynomial {name} is not a mode of the blade: it gives"
-                f" {omega / 2 / np.pi:.3g} Hz, but mass and stiffness of the same file give"
-                f" {exact / 2 / np.pi:.3g} Hz.",
+            yield Finding(
+                mode,
+                f"The blade's response may be wrong, because the polynomial {name} is not one of"
+                f" its modes. The polynomial gives {omega / 2 / np.pi:.3g} Hz, but mass and"
+                f" stiffness of the same file give {exact / 2 / np.pi:.3g} Hz.",
+                severity=INFO if mode == "flap2" else None,
+                effect=None if mode == "flap2" else error,
             )
 
 
@@ -177,19 +205,35 @@ def _tower(model: Model) -> Iterator[Finding]:
         # Radii of 0.3 to 15 m are plausible. In a basin model of the length scale λ, Froude scaling
         # multiplies EI / m by λ³, and thus the lower limit by λ^1.5.
         if not (radius.max() < 15 and radius.min() > 0.3 * basin_scale(model) ** 1.5):
-            yield (
-                f"The tower's {name} stiffness over its mass is that of a steel tube of "
-                f"{2 * radius.min():.2g} to {2 * radius.max():.2g} m diameter."
+            yield Finding(
+                name,
+                f"The tower's frequency may be wrong, because its {name} stiffness is unusual for"
+                f" its mass. A steel tube would need a diameter of {2 * radius.min():.2g} to"
+                f" {2 * radius.max():.2g} m for this ratio.",
             )
     ratio = float(np.median(tower.stiffness_fa / tower.stiffness_ss))
     if not 0.5 < ratio < 2:
-        yield f"The tower is {ratio:.3g} times as stiff fore-aft as side-side."
+        yield Finding(
+            "unequal",
+            f"One of the tower's frequencies may be wrong, because it is {ratio:.3g} times as"
+            " stiff fore-aft as side-side.",
+        )
     for value in np.unique(tower.damping_ratio):
         if not 5e-4 <= value <= 0.1:  # measured on towers: 0.2 to 3 %
-            yield f"The tower's structural damping is {100 * value:g} % of critical."
+            yield Finding(
+                "damping",
+                "The tower's fatigue loads may be wrong, because its structural damping is"
+                f" {100 * value:g} % of critical. Towers have 0.2 to 3 %.",
+                size=value,
+            )
     for value in np.unique(tower.stiffness_tuner):
         if not 0.5 < value < 2:
-            yield f"A tuner of the tower's stiffness is {value:g}."
+            yield Finding(
+                "tuner",
+                "The tower's frequency may be wrong, because a tuner multiplies its stiffness by"
+                f" {value:g}. Tuners are usually near 1.",
+                size=abs(value - 1),
+            )
 
 
 @check("rotor", "rotor_geometry", "Check TowerHt and TipRad.")
@@ -200,10 +244,18 @@ def _tip_clearance(model: Model) -> Iterator[Finding]:
     """
     tip = model.structure.hub_height - model.rotor.diameter / 2
     if not 10 < tip / basin_scale(model) < 80:
-        yield f"The lowest blade tip is {tip:.3g} m above still water."
+        yield Finding(
+            "tip_clearance",
+            f"Hub height or rotor diameter may be wrong, because the lowest blade tip is {tip:.3g}"
+            " m above still water. About 30 m is usual.",
+        )
 
 
 @check("input", "tower", "Check TowerBsHt.")
 def _tower_base(model: Model) -> Iterator[Finding]:
     if model.tower.base_height < 0:
-        yield f"The tower base is at {model.tower.base_height:g} m, below still water."
+        yield Finding(
+            "base_height",
+            "The tower lacks wave loads and buoyancy, although its base is below still water, at"
+            f" {model.tower.base_height:g} m.",
+        )

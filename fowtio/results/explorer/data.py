@@ -83,7 +83,7 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
         alerts = by_severity([*all_alerts(model, results), *known_alerts])
         for result in results:
             case_alerts = concerning(alerts, [result.case.name])
-            if errors := [alert.message for alert in case_alerts if alert.severity == ERROR]:
+            if errors := [str(alert) for alert in case_alerts if alert.severity == ERROR]:
                 omitted.append(f"Omitted: {result.case.name}. {' '.join(errors)}")
                 continue
             key = result.point, result.omega.tobytes()
@@ -92,7 +92,7 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
                 {
                     "position": group[result.case],
                     "operating": list(first_results).index(key),
-                    "alerts": list(dict.fromkeys(alert.message for alert in case_alerts)),
+                    "alerts": list(dict.fromkeys(map(str, case_alerts))),
                     **_response(result),
                 }
             )

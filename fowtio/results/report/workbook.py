@@ -148,7 +148,7 @@ def _notes(results: StudyResults) -> Table:
         ("Software", f"fowtio {__version__}"),
         ("To repeat", repeat_command(results)),
         *((f"Load case {item.case.name}", conditions_label(item.case)) for item in results),
-        *((alert.severity.capitalize(), str(alert)) for alert in results.alerts),
+        *((alert.severity.capitalize(), f"{alert} [{alert.code}]") for alert in results.alerts),
         *(("Assumption", text) for text in tables.assumptions(results)),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),
         ("Units", "Rotations in deg, forces in kN, moments in MN m."),

@@ -108,8 +108,9 @@ def tower_alerts(modules: Modules, hull: ElasticHull | None, tower: Tower) -> It
     if not (modules.hull and tower.is_upper_part):
         return
     text = (
-        f"The tower is in SubDyn up to {tower.base_height:g} m. As in OpenFAST, the tower-base"
-        " loads (TwrBs), the platform motions and the heel are those at that height."
+        "The tower-base loads (TwrBs), the platform motions and the heel refer to a height of"
+        f" {tower.base_height:g} m, because the tower is part of SubDyn up to there. OpenFAST"
+        " reports them at the same height."
     )
     remedy = "Judge the tower by the section loads of its members; see HullModes and MemberLoads."
     if hull and hull.tower:
@@ -124,8 +125,9 @@ def _mass_centre_alerts(hull: ElasticHull, platform: RigidBody) -> Iterator[Aler
     distance = np.linalg.norm(frame_body.centre - platform.centre)
     if distance > _SAME_CENTRE * np.ptp(hull.frame.joints, axis=0).max():
         text = (
-            f"The centre of the masses on the frame lies {distance:.2g} m from that of the"
-            " platform. The difference is spread over the hull, so the section loads are uncertain."
+            "The hull's section loads are uncertain, because the centre of the masses on its"
+            f" frame lies {distance:.2g} m from the platform's centre of mass. The difference is"
+            " spread over the hull."
         )
         remedy = "Give the frame the walls and the ballast of the platform."
         yield Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)
@@ -184,8 +186,8 @@ def _distribution_notes(hull: ElasticHull, modules: Modules) -> list[str | Alert
         ]
     place = "act on one node, as in OpenFAST" if hull.bodies else "follow the mass of the hull"
     text = (
-        f"No members describe the potential-flow body, so its buoyancy and wave loads {place}."
-        " The section loads of the hull are not usable."
+        "The hull's section loads are not usable, because no members describe the potential-flow"
+        f" body. Its buoyancy and wave loads {place}."
     )
     remedy = "Add the members to HydroDyn with PropPot True."
     return [Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)]

@@ -345,9 +345,10 @@ def _unexplained_alert(model: Model, roll_pitch: np.ndarray, estimate: BuoyancyE
     """Return the warning that the roll and pitch stiffness [N m/rad] contradicts an estimate."""
     heights = (roll_pitch - estimate.tilt) / buoyancy_force(model.hydro)
     text = (
-        f"The hydrostatic stiffness differs from that of {estimate.source} by {heights[0]:.2f} m of"
-        f" metacentric height in roll and {heights[1]:.2f} m in pitch. No mass of the study"
-        " explains this, so it is used as it is. The files may refer to different points."
+        "The mean heel and the periods in roll and pitch may be wrong. The hydrostatic stiffness"
+        f" contradicts {estimate.source}, by {heights[0]:.2f} m of metacentric height in roll and"
+        f" {heights[1]:.2f} m in pitch. No mass of the study explains this, so the stiffness is"
+        " used as it is. The files may refer to different points."
     )
     return _alert(WARNING, text)
 

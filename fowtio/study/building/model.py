@@ -408,8 +408,9 @@ def _lost_ropes(mooring: MooringSystem) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="rope_stiffness",
-            message=f"Quasi-static lines have the static stiffness of the ropes (line {names}). "
-            "The dynamic tension is too low by up to the ratio of dynamic to static stiffness.",
+            message=f"The dynamic tension of line {names} is too low, because quasi-static lines"
+            " have only the static stiffness of a rope. The error can reach the ratio of dynamic"
+            " to static stiffness.",
             remedy="Set LineDynamics to dynamic.",
         )
 
@@ -498,7 +499,7 @@ def _members_for_drift(model: Model, study: Study, modules: Modules) -> DriftMem
 def _missing_file_alert(file: str, forces: str, *, estimated: bool) -> Alert:
     """Return the warning that second-order forces are estimated or omitted for lack of a file."""
     how = "estimated from the members of the hull" if estimated else "left out"
-    text = f"There is no {file}, so the {forces}, are {how}."
+    text = f"The {forces}, are {how}, because there is no {file}."
     switch = "SumQTF to 0 in HydroDyn's file" if forces == _FAST_FORCES else "WaveDrift to none"
     remedy = f"Add the file, or set {switch}."
     return Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)

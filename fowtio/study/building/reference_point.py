@@ -93,7 +93,11 @@ def _misfit_alert(
     size = min(abs(expected[axis]), hydro.length_scale)
     effect = float(max(shift, abs(misfit.heights[axis])) / max(size, 1e-3 * hydro.length_scale))
     return Alert(
-        severity=severity_of(effect), code=_CODE, message=text, remedy=remedy, effect=effect
+        severity=severity_of(effect),
+        code=_CODE,
+        message=f"The response in roll and pitch may be wrong. {text}",
+        remedy=remedy,
+        effect=effect,
     )
 
 
@@ -101,8 +105,10 @@ def _without_geometry(model: Model, study: Study, modules: Modules) -> Iterator[
     """Yield a warning if the added mass of a deep hull does not act below still water."""
     if (height := implausible_added_mass_height(model.hydro)) is not None:
         text = (
-            f"The added mass in surge acts at z = {height:.2f} m (A15 / A11), but that of so deep"
-            " a hull acts well below still water. The coefficients seem to refer to a lower point."
+            "The response in roll and pitch may be wrong. The added mass in surge acts at z ="
+            f" {height:.2f} m (A15 / A11), but in so deep"
+            " a hull it acts well below still water. The coefficients seem to refer to a lower"
+            " point."
         )
         entry = _entry(study, modules, np.array([0.0, 0.0, model.platform.centre[2]]))
         remedy = f"Look up the point of each file. If it is PtfmCM for all, {entry}."

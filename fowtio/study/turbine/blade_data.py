@@ -118,7 +118,10 @@ def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, l
         return shear, [f"{text} of the linearisations"]
 
     # Differing exponents need a warning only if a load case in wind relies on the median.
-    text = f"The wind shear differs between the linearisations, so {text}, which is their median."
+    text = (
+        "The wind shear may not be the intended one, because it differs between the"
+        f" linearisations. The {text}, which is their median."
+    )
     if not any(case.wind_speed and case.shear is None for case in study.cases):
         return shear, [text]
     remedy = "Give Shear in table LOAD CASES."

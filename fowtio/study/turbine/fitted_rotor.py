@@ -42,13 +42,16 @@ def fit_alerts(fit: RotorFit, table: RotorTable | None) -> Iterator[Alert]:
         mean_error, derivative_error = errors[..., MEAN].max(), errors[..., MEAN + 1 :].max()
         wake = "is frozen" if fit.frozen_wake else "is in equilibrium"
         text = (
-            f"The generic rotor has the mean loads of the linearisations within {mean_error:.1%},"
+            "The generic rotor matches the mean loads of the linearisations within"
+            f" {mean_error:.1%},"
             f" and their derivatives within {derivative_error:.0%}. The wake in these files {wake}."
         )
         findings.append((max(mean_error, derivative_error - _USUAL_DERIVATIVE_ERROR), text))
     if table is not None:
         error = np.abs(fit.table_errors).max()
-        text = f"The generic rotor has thrust and torque of {table.source} within {error:.0%}."
+        text = (
+            f"The generic rotor matches the thrust and torque of {table.source} within {error:.0%}."
+        )
         findings.append((error, text))
 
     for effect, text in findings:

@@ -63,10 +63,22 @@ def deck_alerts(files: LinFiles, deck: Deck) -> Iterator[Alert]:
     name = elastodyn.path.name
     speed, expected = np.array([first.rotor_speed, elastodyn.rotor_speed]) * 30 / np.pi
     if abs(speed - expected) > SPEED_TOLERANCE * max(expected, 1.0):
-        yield files.warning(f"rotor speed {speed:.4g} rpm, in {name} at {expected:.4g} rpm", remedy)
+        yield files.warning(
+            "rotor_speed",
+            "The wind loads may be wrong, because LinDeck is not the linearised deck: the .lin"
+            f" files have a rotor speed of {speed:.4g} rpm, but {name} has {expected:.4g} rpm.",
+            remedy,
+            abs(speed - expected),
+        )
     pitch, expected = np.degrees([files.blade_pitch(elastodyn.blade_pitch), elastodyn.blade_pitch])
     if abs(pitch - expected) > PITCH_TOLERANCE:
-        yield files.warning(f"blade pitch {pitch:.4g} deg, in {name} at {expected:.4g} deg", remedy)
+        yield files.warning(
+            "blade_pitch",
+            "The wind loads may be wrong, because LinDeck is not the linearised deck: the .lin"
+            f" files have a blade pitch of {pitch:.4g}°, but {name} has {expected:.4g}°.",
+            remedy,
+            abs(pitch - expected),
+        )
 
 
 def _check_modules(record: Linearisation, lin_deck: Deck) -> None:

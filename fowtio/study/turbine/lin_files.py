@@ -153,10 +153,17 @@ class LinFiles:
         """Return the advice for the program that wrote the files."""
         return fast7 if self.links(FAST7) else openfast
 
-    def warning(self, text: str, remedy: str) -> Alert:
-        """Return an alert that begins with the name of the files."""
-        message = f"{self.name}: {text}."
-        return Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)
+    def warning(self, kind: str, message: str, remedy: str, size: float = 0.0) -> Alert:
+        """Return a warning on these files; see `Alert` for the arguments."""
+        return Alert(
+            severity=WARNING,
+            code="linearisation",
+            kind=kind,
+            message=message,
+            remedy=remedy,
+            files=(self.name,),
+            size=float(size),
+        )
 
     def links(self, *modules: str) -> bool:
         """Return whether the header names one of these OpenFAST modules."""
@@ -229,7 +236,9 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     prefixes = {state.split()[0] for state in first.state_names}
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
         yield files.warning(
-            f"the states of {' and '.join(frozen)} are held constant",
+            "frozen_states",
+            "The turbine's damping can be wrong, because fowtio holds the linearised states of"
+            f" {' and '.join(frozen)} constant.",
             "Linearise without dynamic wake, unsteady aerofoils and dampers.",
         )
 
@@ -238,12 +247,20 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     # The limit admits that OpenFAST misses an azimuth by a time step or two, but not a missing
     # file, which leaves 1 / (files found).
     if abs(first.rotor_speed) >= _AT_REST and periodic_part >= min(0.1, 0.7 / len(records)):
-        what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
+        what = (
+            "there is only one azimuth"
+            if len(records) == 1
+            else "the azimuths are not equally spaced"
+        )
         yield Alert(
             severity=WARNING,
             code="azimuths",
-            message=f"{files.name}: {what}, so the azimuth average retains periodic terms.",
+            kind="periodic_terms",
+            message=f"The turbine's matrices can be wrong, because {what}. Their average over the"
+            " azimuth then retains periodic terms.",
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
+            files=(files.name,),
+            size=periodic_part,
         )
 
 
@@ -260,10 +277,12 @@ def substructure_notes(files: Sequence[LinFiles], modes: BaseModes | None) -> It
         )
     elif elastic:
         yield elastic[0].warning(
-            "SubDyn's states do not determine the modes of a floating hull. The hull is rigid, so"
-            " the tower's natural period is too short and its loads are uncertain",
-            "Linearise with all six platform motions and with TwFADOF1 and TwSSDOF1 or LinInputs 2,"
-            " or name the Deck. HullModes 0 accepts a rigid hull.",
+            "rigid_hull",
+            "The tower's natural period is too short and its loads are uncertain, because the"
+            " hull is taken as rigid. SubDyn's states in the linearisation do not determine the"
+            " modes of a floating hull.",
+            "Linearise with all six platform motions and with TwFADOF1 and TwSSDOF1 or LinInputs"
+            " 2, or name the Deck. HullModes 0 accepts a rigid hull.",
         )
 
 

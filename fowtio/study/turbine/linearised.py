@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import Alert, severity_of
+from fowtio.alerts import Alert, note, severity_of
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -161,12 +161,16 @@ class LinearisedTurbine:
         _, below = self._masses
         contents = CONTENTS[below.contents]
         names = "; ".join(part.name for part in removed) or "nothing"
-        notes: list[str | Alert] = [f"contains {contents}; removed: {names}", *self._mass_alerts]
+        subtracted = (
+            f"the linearisation contains {contents}. To leave the turbine alone, fowtio subtracts:"
+            f" {names}"
+        )
+        notes: list[str | Alert] = [subtracted, *self._mass_alerts]
         if not self.is_replaced:
             notes += [*self._notes, *self.load_alerts]
             notes += record_alerts(self.files, self._known.structure.rotor.blades)
         notes += [*self._floater_alerts(), *self._wind_alerts(), *self._eigenvalue_notes()]
-        notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
+        notes = [note(n, files=[self.files.name]) if isinstance(n, str) else n for n in notes]
         return TurbinePoint(
             matrices=turbine,
             notes=tuple(notes),
@@ -553,12 +557,12 @@ class LinearisedTurbine:
                 f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
                 f" alone nor with the platform. {remedy}"
             )
-        text = f"the study's masses fit the files only within {misfit(below):.0%}"
+        cause = f"the study's masses fit the linearisation only within {misfit(below):.0%}"
+        text = f"The natural periods of pitch and tower may be wrong, because {cause}."
         if self.is_replaced:
+            text = f"The .lin files may describe another turbine, because {cause}."
             remedy = "The results have the study's masses. Check that the turbines are the same"
-        else:
-            text += ", which changes the natural periods of pitch and tower"
-        self._mass_alerts.append(files.warning(text, f"{remedy}."))
+        self._mass_alerts.append(files.warning("mass_misfit", text, f"{remedy}.", misfit(below)))
         return below
 
     def _stated_mass(self) -> Below:
@@ -603,13 +607,14 @@ class LinearisedTurbine:
             )
         if difference > SAME_MASS and self._known.structure.rotor.blades > 2:
             text = (
-                f"the masses of the linearised turbine differ from those of the study's by up to"
-                f" {difference:.0%}. Load cases with these files use the linearised turbine"
+                "Load cases with these .lin files have another turbine than the study describes,"
+                " because the linearised masses differ from the study's by up to"
+                f" {difference:.0%}."
             )
             remedy = "Check that the files and ElastoDyn's input are of the same tower and rotor."
             if self._known.elastodyn is None:
                 remedy = "If all files are of one turbine, their masses are uncertain; name EDFile."
-            self._notes.append(self.files.warning(text, remedy))
+            self._notes.append(self.files.warning("other_masses", text, remedy, difference))
         return fitted
 
     # --- damping ----------------------------------------------------------------------------------
@@ -683,11 +688,12 @@ class LinearisedTurbine:
         modes = slice(6, len(derivatives.rigid_dofs))
         if self._is_ill_conditioned:
             text = (
-                "four digits are too few for a turbine without a platform; its damping and the"
-                " stiffness of its tower are uncertain, and so are its masses without EDFile"
+                "The turbine's damping and the stiffness of its tower are uncertain, and so are"
+                " its masses without EDFile. The .lin files have four digits, which is too few"
+                " for a turbine without a platform."
             )
             advice = self.files.advice("OutFmt ES17.9E3", "MdlOrder 2")
-            self._notes.append(self.files.warning(text, f"Linearise with {advice}."))
+            self._notes.append(self.files.warning("few_digits", text, f"Linearise with {advice}."))
 
         if derivatives.wind_speed == 0:
             # This damping is the support's. It is saved to be tried on the files in wind.
@@ -770,11 +776,16 @@ class LinearisedTurbine:
         values = " ".join(f"{value:.3g}" for value in np.diag(estimate) * free)
         if declared is not None:
             raise ValueError(f"LinDamping is wrong: {files.name} has about {values}")
-        text = f"the damping below the tower is estimated as {values} (SI) and removed"
-        remedy = "For exact values, make all six tower-base loads outputs, or give LinDamping."
-        self._notes.append(
-            text if separated.measured[_SURGE_AND_PITCH].all() else files.warning(text, remedy)
+        text = (
+            "The damping below the tower is not known, so fowtio subtracts an estimate from the"
+            f" linearisation: {values} (surge to yaw, SI units)."
         )
+        if separated.measured[_SURGE_AND_PITCH].all():
+            self._notes.append(text)
+        else:
+            remedy = "For exact values, make all six tower-base loads outputs, or give LinDamping."
+            text = f"The damping of the platform's motions is uncertain. {text}"
+            self._notes.append(files.warning("estimated_damping", text, remedy))
         return total - self._estimated_damping()
 
     def _estimated_damping(self) -> np.ndarray:
@@ -799,10 +810,17 @@ class LinearisedTurbine:
         wind_force = self._unseparated.wind_force
         if self._derivatives.input_point(WIND) is None:
             wind_force = self._damping[:, 0]  # moving upwind is the same as more wind
-            text = "no wind input; the wind force follows from the surge damping"
+            text = (
+                "The linearisation has no wind input, so the wind force is derived from the surge"
+                " damping."
+            )
             if self._derivatives.wind_speed and self.files.links(FAST7):
-                text += ", which in FAST v7 can be only half of it, and so can responses to wind"
-                self._notes.append(self.files.warning(text, "Linearise with Disturbnc 1."))
+                text = (
+                    f"The responses to wind can be only half as large as they should be. {text} In"
+                    " FAST v7, that can give half of the force."
+                )
+                remedy = "Linearise with Disturbnc 1."
+                self._notes.append(self.files.warning("no_wind_input", text, remedy))
             elif self._derivatives.wind_speed:
                 self._notes.append(text)
         return MeanLoads(
@@ -899,11 +917,13 @@ class LinearisedTurbine:
         return Alert(
             severity=severity_of(effect),
             code="thrust_with_drag",
-            message=f"{self.files.name} has no output of the rotor thrust, so the thrust of"
-            f" {thrust / 1e3:.4g} kN is the wind load of the whole turbine. If TwrAero was True,"
-            f" roughly {drag / 1e3:.0f} kN of it and of the yaw bearing's force are tower drag.",
+            kind="whole_turbine",
+            message=f"The thrust of {thrust / 1e3:.4g} kN and the yaw bearing's force can be about"
+            f" {drag / 1e3:.0f} kN too high. The linearisation has no output of the rotor thrust,"
+            " so they include the drag of the tower if TwrAero was True.",
             remedy="Linearise with RtAeroFxh as an output, give Thrust in table LINEARISATIONS,"
             " or name AeroFile.",
+            files=(self.files.name,),
             effect=effect,
         )
 
@@ -967,10 +987,11 @@ class LinearisedTurbine:
         if not files.links(FAST7) or np.isnan(thrust):
             raise ValueError(f"Thrust is missing: {files.name} does not determine it. {remedy}")
         text = (
-            f"the mean thrust is estimated from its derivatives as {thrust / 1e3:.3g} kN, so the"
-            " mean position and loads may be wrong by 10 %"
+            "The mean position and loads may be wrong by 10 %, because the linearisation does not"
+            f" give the mean thrust. It is estimated from its derivatives as {thrust / 1e3:.3g}"
+            " kN."
         )
-        self.load_alerts.append(files.warning(text, f"{remedy}."))
+        self.load_alerts.append(files.warning("estimated_thrust", text, f"{remedy}.", thrust))
         return thrust
 
     # --- equations --------------------------------------------------------------------------------
@@ -1124,13 +1145,18 @@ class LinearisedTurbine:
             return
         error, period = worst_mode
         if error < EIGENVALUE_RTOL:
-            yield f"turbine and removed parts have the eigenvalues of the files within {error:.1%}"
+            yield (
+                "the turbine and the subtracted parts together reproduce the eigenvalues of the"
+                f" .lin files within {error:.1%}"
+            )
             return
         yield self.files.warning(
-            f"turbine and removed parts miss the eigenvalue of the files at {period:.3g} s by"
-            f" {error:.0%}, so natural periods and tower loads may be wrong",
+            "eigenvalue",
+            "Natural periods and tower loads may be wrong, because fowtio's turbine and floater"
+            f" miss the linearisation's eigenvalue at {period:.3g} s by {error:.0%}.",
             "Check that the masses of the study are those that were linearised. Linearise in"
             " equilibrium, with the six tower-base loads as outputs.",
+            error,
         )
 
     def _floater_alerts(self) -> Iterator[Alert]:
@@ -1146,16 +1172,18 @@ class LinearisedTurbine:
         # With SubDyn, these differ from the deck that was linearised, even in their sign.
         unreliable = ("heave", "roll", "pitch") if self.files.links("SubDyn") else ()
         changed = [
-            f"{dof} {removed:.3g} by {added:.3g}"
+            f"in {dof} {added:.3g} instead of {removed:.3g}"
             for dof, removed, added in pairs
             if removed and abs(added - removed) > FLOATER_RTOL * abs(removed)
             if dof not in unreliable
         ]
         if changed:
             yield self.files.warning(
-                f"the study replaces the stiffness of the linearised floater: {', '.join(changed)}"
-                " (SI)",
+                "other_floater",
+                "The natural periods differ from those of the linearised floater, because the"
+                f" study has another stiffness: {', '.join(changed)} (SI units).",
                 "If the floater is the same, check AddCLin, MooringFile, HydroFile and PtfmCM.",
+                len(changed),
             )
 
     def _wind_alerts(self) -> Iterator[str | Alert]:
@@ -1177,16 +1205,21 @@ class LinearisedTurbine:
             expected = loads.thrust_from_slopes
             if abs(thrust - expected) > WIND_RTOL * abs(thrust):
                 yield files.warning(
-                    f"the thrust is {thrust / 1e3:.3g} kN, but at {turbine.wind_speed:g} m/s its"
-                    f" derivatives give {expected / 1e3:.3g} kN",
+                    "wind_speed",
+                    "The linearisation was probably made at another wind speed than"
+                    f" {turbine.wind_speed:g} m/s. At this speed its derivatives give a thrust of"
+                    f" {expected / 1e3:.3g} kN, but its mean thrust is {thrust / 1e3:.3g} kN.",
                     "Check WindSpeed in table LINEARISATIONS.",
+                    abs(thrust - expected),
                 )
         # More wind acts like a motion upwind, so ∂T/∂U should equal the surge damping. In shear,
         # it is larger if the wind input refers to a height below the hub.
         elif files.shear and turbine.wind_force[0] > (1 + WIND_RTOL) * self._damping[0, 0]:
             yield files.warning(
-                "a change of the wind input acts more strongly than a surge velocity, so the wind"
-                " at the hub is faster than WindSpeed",
+                "reference_height",
+                "The linearisation has a faster wind at the hub than WindSpeed says, because its"
+                " wind input refers to a lower height. A change of this input acts more strongly"
+                " than a surge velocity.",
                 "Linearise with RefHt of InflowWind at the hub height.",
             )
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import WARNING, Alert, note
 from fowtio.analysis.model import NAME_ELASTODYN, Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
@@ -419,9 +419,8 @@ def _linearised(
             point.matrices, candidates.turbine.structure, known.structure
         )
         if changed:
-            notes.append(
-                f"{lin_files.name}: {', '.join(changed)} taken from the study, not from LinDeck"
-            )
+            text = f"The study's {', '.join(changed)} replace the values of LinDeck"
+            notes.append(note(text, files=[lin_files.name]))
         found.points[lin_files] = replace(point, matrices=matrices, notes=(*notes, *point.notes))
     _raise_problems(study, {r: text for r, text in found.problems.items() if r not in replaced})
     return found
@@ -437,7 +436,8 @@ def _candidates(
     path = files.entry.deck
     notes = list[str | Alert]()
     if path is None and deck is not None and (path := deck_beside(files.entry.files[0])):
-        notes.append(f"{files.name}: made by the deck beside it, {path.name}")
+        text = f"The linearisation is taken to come from the deck beside it, {path.name}"
+        notes.append(note(text, files=[files.name]))
     if path is None:
         return of_study, notes
     made_by = read_deck(path)
@@ -469,9 +469,11 @@ def _inertia_alerts(model: Model, rotors: Sequence[FreeRotor]) -> Iterator[Alert
             yield Alert(
                 severity=WARNING,
                 code="linearisation",
-                message=f"{rotor.turbine.source}: the inertia of rotor and generator is "
-                f"{inertia:.4g} kg m², but the closed loop uses ElastoDyn's {expected:.4g} kg m².",
+                message="The variation of the rotor speed may be wrong, because the closed loop"
+                f" uses ElastoDyn's inertia of rotor and generator, {expected:.4g} kg m². The"
+                f" linearisation has {inertia:.4g} kg m².",
                 remedy="Check GBRatio, GenIner, HubIner and the blades in ElastoDyn's input.",
+                files=(rotor.turbine.source,),
             )
 
 

@@ -169,11 +169,14 @@ def tower_alerts(
     mode = 6  # its index in `parked`, after the six platform motions
     ratio = np.diag(condensed.stiffness)[condensed.dofs.index(name)] / parked.stiffness[mode, mode]
     if abs(ratio - 1) > TOWER_RTOL:
-        used = "ElastoDyn's input" if is_replaced else "these files"
+        used = "ElastoDyn's input" if is_replaced else "the .lin files"
         yield files.warning(
-            f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
-            f" {known.elastodyn.path.name}",
-            f"The results have the stiffness of {used}. Check that the towers are the same.",
+            "tower_stiffness",
+            "The tower's frequency and loads may be those of another tower. Its fore-aft"
+            f" stiffness in the .lin files is {ratio:.1f} times the stiffness in"
+            f" {known.elastodyn.path.name}, and the results use {used}.",
+            "Check that the towers are the same.",
+            abs(ratio - 1),
         )
 
 
@@ -308,7 +311,8 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
     tower = structure.tower
     sensor = ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
     yield (
-        f"turbine identified from {name} with a mass of {mass[0, 0] / 1e3:.4g} t, a tower from"
+        f"the turbine was identified from {name}. It has a mass of {mass[0, 0] / 1e3:.4g} t, a"
+        " tower from"
         f" {tower.base_height:.4g} to {tower.top_height:.4g} m, the hub at"
         f" {structure.hub_height:.4g} m and a rotor diameter of {structure.rotor.diameter:.4g} m"
     )
@@ -318,9 +322,16 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
         " contain no distributed properties"
     )
     if (spread := np.ptp(np.diag(mass)[:3]) / mass[0, 0]) > 0.01:
-        text = f"{name}: the turbine's mass differs by {100 * spread:.1f} % between the directions."
-        remedy = "Check HydroFile, or write the files with at least 8 digits (OutFmt)."
-        yield Alert(severity=WARNING, code="linearisation", message=text, remedy=remedy)
+        yield Alert(
+            severity=WARNING,
+            code="linearisation",
+            kind="unequal_mass",
+            message="The natural periods are uncertain, because the mass of the linearised"
+            f" turbine differs by {100 * spread:.1f} % between surge, sway and heave.",
+            remedy="Check HydroFile, or write the files with at least 8 digits (OutFmt).",
+            files=(name,),
+            size=spread,
+        )
 
 
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:

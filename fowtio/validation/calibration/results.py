@@ -189,7 +189,10 @@ class Calibration:
             if {self.coefficients[i].status, self.coefficients[j].status} != {IDENTIFIED}
         ]
         if pairs:
-            text = f"The data hardly separate {', '.join(pairs)}."
+            text = (
+                "Some coefficients are uncertain, because the data hardly separate"
+                f" {', '.join(pairs)}."
+            )
             remedy = "Add a case with another amplitude, or fit only one coefficient of a pair."
             yield "identifiability", text, remedy
 
@@ -202,8 +205,11 @@ class Calibration:
         fitted = {r.case for k, r in enumerate(self.study.references) if k in self.fitted_channels}
         windy = [c.name for c in self.study.cases if c.name in fitted and c.turbulence]
         if windy:
-            text = f"Errors of the wind loads in {', '.join(windy)} enter the coefficients."
-            remedy = "The intervals may be too narrow; prefer tests without wind."
+            text = (
+                "The coefficients may be biased and their intervals too narrow, because errors of"
+                f" the wind loads in {', '.join(windy)} enter the fit."
+            )
+            remedy = "Prefer tests without wind."
             yield "calibration_in_wind", text, remedy
 
     def study_text(self, folder: Path) -> str:

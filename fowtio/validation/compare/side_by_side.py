@@ -221,9 +221,19 @@ def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) 
         if angle > _SAME_HEADING:
             texts.append(f"the wave headings are {angle:.0f}° apart")
         if texts:
-            message = f"{case.name}: the conditions differ. {'; '.join(texts)}."
-            remedy = "Differences of the results contain those of sea and wind."
+            message = (
+                f"The results of {case.name!r} are not directly comparable, because the conditions"
+                f" differ. {'; '.join(texts)}."
+            )
+            remedy = "Give all sources the same sea and wind."
             alerts.append(
-                Alert(severity=WARNING, code="conditions_differ", message=message, remedy=remedy)
+                Alert(
+                    severity=WARNING,
+                    code="conditions_differ",
+                    kind="sea_or_wind",
+                    message=message,
+                    remedy=remedy,
+                    size=len(texts),
+                )
             )
     return alerts

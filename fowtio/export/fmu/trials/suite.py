@@ -85,7 +85,7 @@ def require_usable(findings: Sequence[Finding], order: int | None) -> None:
         " --case. If the study has no such alert, please report this as a bug."
     )
     if gross := [finding for finding in findings if finding.gross]:
-        message = f"The FMU is not written, because its binary fails its trial. {gross[0].text}"
+        message = f"The FMU is not written, because its binary fails a self-test. {gross[0].text}"
         raise CheckError([Alert(severity=ERROR, code="fmu_error", message=message, remedy=remedy)])
 
 
@@ -95,8 +95,10 @@ def trial_alerts(findings: Sequence[Finding]) -> Iterator[Alert]:
         yield Alert(
             severity=WARNING,
             code="fmu_error",
-            message=f"The FMU misses the tolerance of these trials: {'; '.join(failed)}.",
-            remedy="Take the outputs that they name from fowtio run. Check the damping of the modes"
+            message="Some outputs of the FMU are inaccurate, because it misses the tolerance of"
+            f" these self-tests: {'; '.join(failed)}.",
+            remedy="Take the outputs that these tests name from fowtio run. Check the damping of"
+            " the modes"
             " and the hydrodynamic coefficients. If you gave --order, raise it.",
         )
 
