@@ -9,8 +9,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import ALL_DOFS, Model
-from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.selection import turbine_model
+from fowtio.analysis.turbine.selection import turbine_kind
 from fowtio.analysis.turbine_point import TurbinePoint
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
@@ -48,8 +47,9 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     if model.closed_loop:
         # Missing rotor signals become uncoupled DOFs, so that all load cases have the same
         # channels.
-        idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
-        turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
+        means = _signals_at_rest(model, operation, point.linear_turbine)
+        idle = [name for name in means if name not in turbine.dofs]
+        turbine = with_idle_dofs(turbine, idle, [means[name] for name in idle])
 
     # Constant matrices and forces
     moving_masses = tuple(
@@ -123,8 +123,23 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         hull=hull,
         tower_base=base,
         linear_turbine=point.linear_turbine,
+        time_scale=model.time_scale,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
+
+
+def _signals_at_rest(
+    model: Model, operation: Operation, turbine: LinearTurbine
+) -> dict[str, float]:
+    """Return the `ROTOR_SIGNALS` of a parked turbine; in wind, it may have no known thrust.
+
+    The turbine's own channels replace those signals that vary.
+    """
+    means = dict.fromkeys(ROTOR_SIGNALS, 0.0)
+    means["blade_pitch"] = (operation.parked or model.standstill).blade_pitch
+    if operation.wind_speed and not turbine.stalls:
+        del means["rotor_thrust"]
+    return means
 
 
 def _damper_on_hull(damper: DamperTerms, base: TowerBase) -> DamperTerms:
@@ -155,8 +170,9 @@ def _free_dofs(
     The signals, such as rotor speed and blade pitch, are unknowns if the `turbine` has them.
     """
     excluded = set(ROTOR_SIGNALS)
-    if isinstance(turbine_model(model, operation), ControlledTurbine):
-        # This kind of turbine has a performance table instead of blades, and may lack their DOFs.
+    kind = turbine_kind(model, operation)
+    if kind and (kind.rotor == "controlled" or kind.loads == "table"):
+        # A turbine with a performance table instead of blades lacks their DOFs.
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
     # The modes of an elastic hull move the tower base. `model.dofs` does not list them.
     hull_modes = model.tower_base.modes if model.tower_base else ()

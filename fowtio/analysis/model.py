@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -22,6 +22,7 @@ from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
 from model.environment.current import Current
+from model.froude import froude_scale
 from model.hull.elastic import ElasticHull
 from model.hull.loads import HullLoads
 from model.hull.tower import base_moments
@@ -58,11 +59,40 @@ from model.turbine.structure.turbine import (
 )
 from model.values import changed, differences, element, leaves
 
+if TYPE_CHECKING:
+    from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")
 ALL_DOFS = ("all",)
 _SAME_HEIGHT = 0.05  # m
 TUBE_VALUES = ("tower.diameter", "tower.wall")
+
+
+class TurbineKind(NamedTuple):
+    """What a turbine model is, so that no other code needs to infer it.
+
+    Attributes
+    ----------
+    rotor : {"controlled", "held", "parked"}
+        Whether the loop of the controller is closed, or speed and pitch are held, or the rotor is
+        parked or idles.
+    loads : {"blades", "matrices", "table"}
+        Whether the equations come from the blade model, from the matrices of linearisations, or
+        from a rotor performance table on the structure.
+    matrices : TabulatedTurbine or None
+        The matrices over the wind speed, if the turbine has such.
+    table : RotorTable or None
+        The rotor performance table, also if only the controller uses it.
+    has_given_hub_loads : bool
+        Whether a table or linearisations give thrust and torque, even to the blade model.
+    """
+
+    rotor: Literal["controlled", "held", "parked"]
+    loads: Literal["blades", "matrices", "table"]
+    matrices: TabulatedTurbine | None = None
+    table: RotorTable | None = None
+    has_given_hub_loads: bool = False
 
 
 class TurbineModel(Protocol):
@@ -75,6 +105,9 @@ class TurbineModel(Protocol):
     @property
     def wind_speeds(self) -> tuple[float, ...]:
         """Wind speeds [m/s] of tabulated data; empty if the model is not tabulated."""
+
+    def kind(self, model: Model) -> TurbineKind:
+        """Return whether the loop is closed in a model, and where the loads come from."""
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the method applies to an operating condition."""
@@ -647,13 +680,14 @@ class Model:
         return self.hydro.depth
 
     @property
-    def time_scale(self) -> float:
-        """Factor on the periods of real seas and on other time constants: 1 unless it is small.
+    def froude_scale(self) -> float:
+        """Factor on the lengths of a basin model, such as 0.02; 1 at full scale."""
+        return froude_scale(self.hydro.length_scale, self.structure.hub_height)
 
-        A model with a hub height below 30 m is taken as a Froude-scaled turbine of 90 m.
-        """
-        height = self.structure.hub_height
-        return (height / 90) ** 0.5 if 0 < height < 30 else 1.0
+    @property
+    def time_scale(self) -> float:
+        """Factor on the times and speeds of a basin model: the root of `froude_scale`."""
+        return self.froude_scale**0.5
 
     @property
     def tower_base(self) -> TowerBase | None:

@@ -149,7 +149,8 @@ class OperatingPoint:
         """The equilibrium by degree of freedom, with the translations of the reference point."""
         offset = dict(zip(self.system.dofs, self.mean.offset.tolist(), strict=True))
         means = dict(zip(self.outputs.names, self.outputs.mean.tolist(), strict=True))
-        return offset | {d: means[MOTION_CHANNELS[d][0]] for d in PLATFORM_DOFS if d in offset}
+        of_channels = (dof for dof in (*PLATFORM_DOFS, "rotor_thrust") if dof in offset)
+        return offset | {dof: means[MOTION_CHANNELS[dof][0]] for dof in of_channels}
 
     def hub_displacement(self, structure: TurbineStructure, names: Sequence[str]) -> np.ndarray:
         """Return the downwind displacement of the hub per unit of each of the named channels."""

@@ -16,8 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings, design_points, variant_point
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.parked import ParkedTurbine
-from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_model
+from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind
 from fowtio.errors import ModelError
 from model.dynamics.settings import Settings
 from model.loads.channels import stack_outputs
@@ -112,8 +111,8 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
         return False
 
     # The wind loads and the periodic loads of blade elements depend on the heel of each floater.
-    turbine = turbine_model(model, case.operation)
-    if isinstance(turbine, ParkedTurbine):
+    kind = turbine_kind(model, case.operation)
+    if kind and kind.rotor == "parked":
         if case.wind_speed or (case.parked or model.standstill).azimuth is None:
             return False
     elif is_aeroelastic(model, case.operation):

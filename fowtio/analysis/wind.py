@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from fowtio.analysis.load_case import EXTREME, LoadCase, Operation
-from fowtio.analysis.model import ModelOptions
+from fowtio.analysis.model import Model, ModelOptions
 from model.dynamics.settings import Settings
 from model.environment.wind import WindState, turbulence_sigma
 from model.environment.wind_grid import POINTS, WindGrid
@@ -31,11 +31,16 @@ def turbulent_wind(
     )
 
 
-def wind_grid(structure: TurbineStructure, settings: Settings) -> WindGrid:
-    """Return the grid of the turbulent wind field of a turbine."""
-    rotor, tower = structure.rotor, structure.tower
+def wind_grid(model: Model, settings: Settings) -> WindGrid:
+    """Return the grid of the turbulent wind field of a model."""
     points = settings.wind_grid or POINTS
-    return WindGrid.around(rotor.diameter, structure.hub_height, tower.base_height, points)
+    return WindGrid.around(
+        model.rotor.diameter,
+        model.structure.hub_height,
+        model.tower.base_height,
+        points,
+        model.time_scale,
+    )
 
 
 def turbulence_intensity(case: LoadCase | Operation, options: ModelOptions) -> float:

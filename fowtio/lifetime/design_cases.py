@@ -18,7 +18,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase, Shutdown
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.selection import controlled_turbine
 from fowtio.errors import ModelError
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.lifetime.load_cases import (
@@ -198,8 +198,8 @@ def _require_available(design_cases: Collection[str], *, has_shutdowns: bool) ->
 
 def pitched_rotor(model: Model) -> PitchedRotor | None:
     """Return the data that the shutdown DLCs need; None without pitch control or blade model."""
-    turbine = model.turbines[-1] if model.closed_loop else None
-    if not isinstance(turbine, ControlledTurbine) or not turbine.uses_blades(model):
+    turbine = controlled_turbine(model)
+    if turbine is None or turbine.kind(model).loads != "blades":
         return None
     rotor = turbine.rotor(model)
     if rotor.controller.pitch is None:

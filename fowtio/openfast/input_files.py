@@ -263,7 +263,7 @@ def _turbine(
     if deck.servodyn is not None:
         control = _no_control(pitch) if point.controlled is None else {}
         # A deck that parks its turbine needs the generator and the pitch control switched on.
-        if point.controlled is not None and deck.condition.state in ("parked", "idling"):
+        if point.controlled is not None and deck.condition.is_stopped:
             # PCMode 5 lets the controller library command the blade pitch.
             control = _RELEASED | ({"PCMode": "5"} if deck.has_controller else {})
         modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}

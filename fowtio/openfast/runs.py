@@ -572,7 +572,7 @@ def _with_references(
         new = replace(new, wind_fields=fields)
         if case_runs[0].intensity:  # so that the grid is known even if the fields are deleted
             settings = replace(study.settings, wind_grid=case_runs[0].grid_points)
-            grid = wind_grid(operating_points.model.structure, settings)
+            grid = wind_grid(operating_points.model, settings)
             new = replace(new, grid_spacing=round(grid.mean_spacing, 2))
         if old := old_references.get(case):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)

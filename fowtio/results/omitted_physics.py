@@ -11,7 +11,6 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FowtioError
 from fowtio.progress import log
 from fowtio.report.table import number
-from fowtio.results.checks.hull import basin_scale
 from fowtio.study.design_physics import with_mooring_physics
 from model.loads.resultants import OFFSET
 from model.mooring.channels import upper_tensions
@@ -83,7 +82,7 @@ def omitted_physics_alerts(results: Sequence[LoadCaseResult]) -> Iterator[Alert]
 
 def _is_severe(item: LoadCaseResult) -> bool:
     """Return whether a sea is high or steep enough to size the moorings."""
-    scale = basin_scale(item.model)
+    scale = item.model.froude_scale
     speeds = (sea.height / sea.peak_period for sea in item.case.seas if sea.peak_period)
     is_steep = max(speeds, default=0.0) > _STEEP_SEA * scale**0.5
     return is_steep or item.case.wave_height >= _HIGH_SEA * scale

@@ -13,7 +13,6 @@ from fowtio.formats.deck.inflowwind import HubWind
 from fowtio.formats.openfast.wind_files import require_rotor_inside
 from fowtio.study.operability import why_no_operation
 from model.environment.sea import SeaState
-from model.turbine.aero.aerodynamics import Parked
 
 _SLOW_IDLING = 85.0  # deg of blade pitch; at 80°, the NREL 5 MW rotor has a tip-speed ratio of 0.24
 
@@ -69,17 +68,9 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
     """
     turbine = deck.condition
     heading = remainder(wind.heading, tau) if wind.speed else 0.0  # from -π to π
-    # Rounding removes floating-point noise, which would count as a yaw error below.
-    yaw_error = round(remainder(heading - turbine.nacelle_yaw, tau), 15)
-    pitch = turbine.held_pitch
-    parked = Parked(
-        yaw_error=yaw_error,
-        blade_pitch=deck.elastodyn.blade_pitch if pitch is None else pitch,
-        azimuth=turbine.azimuth,
-        idling=turbine.state == "idling",
-    )
+    yaw_error = turbine.yaw_error(heading)
     if wind.speed:
-        is_parked = turbine.state in ("parked", "idling")
+        is_parked = turbine.is_stopped
         # An intensity that rounds to zero gives None, which means steady wind.
         turbulence = round(wind.std / wind.speed, 5) or None
     else:
@@ -93,7 +84,7 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
         sea=sea,
         more_seas=deck.sea.more_seas if deck.sea and sea is deck.sea.sea else (),
         wind_heading=heading,
-        parked=parked if is_parked else None,
+        parked=turbine.parked(yaw_error) if is_parked else None,
         yaw_error=0.0 if is_parked else yaw_error,
     )
 

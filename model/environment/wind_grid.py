@@ -17,7 +17,6 @@ from model.reuse import cached_property
 POINTS = 33  # along each side; validation/scripts/wind_grid.py shows the convergence
 CLEARANCE = 30.0  # m; width of the field on each side of the rotor, for sway and roll
 STEP = 0.1  # s at full scale
-_FULL_SCALE = 100.0  # m; smaller rotors have a Froude-scaled time step
 _MARGIN = 1.15  # height of the field over the rotor diameter
 _HEAVE = 7.0  # m; downward motion of the tower base that the field must allow
 
@@ -45,10 +44,18 @@ class WindGrid:
     step: float = STEP
 
     @classmethod
-    def around(cls, diameter: float, hub_height: float, tower_base: float, points: int) -> WindGrid:
+    def around(
+        cls,
+        diameter: float,
+        hub_height: float,
+        tower_base: float,
+        points: int,
+        time_scale: float = 1.0,
+    ) -> WindGrid:
         """Return a grid of `points` × `points` nodes that covers a rotor, with rows for the tower.
 
-        The rotor `diameter` and the heights of hub and tower base are in m.
+        The rotor `diameter` and the heights of hub and tower base are in m. `time_scale` is the
+        Froude factor on the time step.
 
         TurbSim adds tower points below the field only if a whole grid step fits there. Without
         them, OpenFAST aborts when the tower base leaves the field, so it is extended downwards.
@@ -65,8 +72,7 @@ class WindGrid:
 
         # The tower gets one row for each whole grid step between the field and z = 0.
         tower_rows = int((hub_height - height / 2) * (points - 1) / height)
-        step = STEP * min(np.sqrt(diameter / _FULL_SCALE), 1.0)  # Froude scaling of small rotors
-        return cls(points, width, height, tower_rows, step)
+        return cls(points, width, height, tower_rows, STEP * time_scale)
 
     @property
     def spacing(self) -> tuple[float, float]:

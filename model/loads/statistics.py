@@ -171,7 +171,8 @@ class Statistics:
     def __getitem__(self, name: str) -> ChannelStatistics:
         k = self.index(name)
         values = {key: column.take(k, axis=-1) for key, column in self.columns().items()}
-        return ChannelStatistics(unit=self.units[k], **values)
+        numbers = {key: value if value.ndim else value.item() for key, value in values.items()}
+        return ChannelStatistics(unit=self.units[k], **numbers)
 
     def by_channel(self) -> dict[str, dict]:
         """Return the `unit` and the `columns` of each channel."""

@@ -17,7 +17,7 @@ from scipy.interpolate import make_interp_spline
 
 from model.conventions import dof_unit
 from model.dynamics.dofs import platform_matrix, reindex
-from model.hydro.coefficients import HydroCoefficients
+from model.froude import frequency_factor
 from model.hydro.radiation import retardation_transform
 from model.loads.channels import LinearOutputs, channel_output_matrix
 from model.system.assemble import System
@@ -38,13 +38,7 @@ Transfer = Callable[[NDArray], NDArray]
 WINDS = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
 """Uniform wind along and across its mean direction, and linear gradients of the former."""
 
-_FULL_SCALE = 0.64  # rad/s, frequency scale of OC4, for which the constants of the fits are given
 _BAND = 2 * np.pi * np.array([0.005, 0.5])  # rad/s at full scale
-
-
-def froude_factor(hydro: HydroCoefficients) -> float:
-    """Return the frequencies of a hull over those at full scale, rounded to a power of 2."""
-    return 2.0 ** max(round(np.log2(hydro.frequency_scale / _FULL_SCALE)), 0)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -90,7 +84,7 @@ class LinearEquations:
     @property
     def band(self) -> NDArray:
         """Lowest and highest frequency at which the responses to waves are fitted [rad/s]."""
-        return _BAND * froude_factor(self.system.hydro)
+        return _BAND * frequency_factor(self.system.time_scale)
 
     @property
     def loads(self) -> dict[str, str]:

@@ -24,15 +24,11 @@ from scipy.linalg import cho_factor, cho_solve
 from model.conventions import PLATFORM_DOFS, freeze
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
+from model.froude import frequency_factor
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.interpolation import interpolate
 from model.loads.channels import LinearOutputs, channel_elevation
-from model.state_space.equations import (
-    LinearEquations,
-    channel_signals,
-    force_signals,
-    froude_factor,
-)
+from model.state_space.equations import LinearEquations, channel_signals, force_signals
 from model.state_space.rational import (
     frequency_response,
     lawson_factor,
@@ -49,7 +45,7 @@ from model.state_space.rational import (
 from model.state_space.sensitivity import ForceTargets
 from model.system.response import Response
 
-# Times, frequencies and lengths are those at full scale; see `froude_factor`.
+# Times, frequencies and lengths are those at full scale; see `frequency_factor`.
 _TARGET = 0.0135  # largest relative error of magnitude and phase; together they stay below 2 %
 _SHIFTS = ((20.0, 48), (40.0, 72), (60.0, 108))  # s, and orders of the memory, tried in turn
 LONG_SHIFT = 90.0  # s, used only on request
@@ -144,6 +140,7 @@ class WaveForce:
     """
 
     hydro: HydroCoefficients
+    time_scale: float  # see `System`
     low_frequency: str
     omega: NDArray
     heading: NDArray
@@ -240,6 +237,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     )
     return WaveForce(
         hydro=system.hydro,
+        time_scale=system.time_scale,
         low_frequency=system.low_frequency,
         omega=omega,
         heading=heading,
@@ -289,7 +287,7 @@ def fit_wave_force(
     in_band = (omega >= low) & (omega <= high)
     force = waves.at(omega, column) * fading(omega, high)[:, None]
     peak = np.abs(force[in_band]).max(axis=0)
-    scale = froude_factor(waves.hydro)
+    scale = frequency_factor(waves.time_scale)
 
     # Only loads with an effect are fitted. An error counts relative to the peak of its load, with a
     # weight that differs in the band, beside it, and where the force has faded.
@@ -354,7 +352,7 @@ def _load_weights(force: NDArray, targets: ForceTargets, scale: float) -> NDArra
     `force` (frequencies, loads) holds the loads per wave amplitude, the six on the platform first.
     `targets` describes the output channels that the fit must reproduce. A load with little effect
     on them needs little accuracy, so its weight is its largest share in any channel at any
-    frequency. `scale` is the `froude_factor` of the model.
+    frequency. `scale` is the `frequency_factor` of the model.
     """
     # These have the axes (frequencies, channels, loads).
     response_to_load = np.abs(targets.gain * force[:, None])
@@ -375,7 +373,7 @@ def fading(omega: NDArray, high: float) -> NDArray:
 
 
 def acting_forces(force: NDArray, scale: float) -> NDArray:
-    """Return which platform loads (frequencies, 6) exceed rounding, at a `froude_factor`."""
+    """Return which platform loads (frequencies, 6) exceed rounding, at a `frequency_factor`."""
     peak = np.abs(force).max(axis=0) / np.repeat([1.0, _LEVER / scale**2], 3)
     return peak > _ROUNDING * peak.max()
 

@@ -17,8 +17,9 @@ from numpy.typing import NDArray
 
 from model.dynamics.dofs import reindex
 from model.frequencies import integration_weights
+from model.froude import frequency_factor
 from model.interpolation import interpolate
-from model.state_space.equations import LinearEquations, froude_factor
+from model.state_space.equations import LinearEquations
 from model.state_space.excitation import NO_FORCE, ExcitationFit, WaveForce, acting_forces, fading
 from model.state_space.rational import (
     normal_equations,
@@ -31,7 +32,7 @@ from model.state_space.rational import (
 )
 from model.state_space.sensitivity import largest_of_unit
 
-# Times and frequencies are those at full scale; see `froude_factor`.
+# Times and frequencies are those at full scale; see `frequency_factor`.
 _MEMORY = 60.0  # s that the filter remembers beyond the lead time
 _SLOW_DECAYS = np.array([0.01, 0.04])  # rad/s, for the force near the resonance of surge
 _BROAD_BAND = (0.3, 1.0)  # rad/s: the peaks of seas with periods from 6 to 20 s
@@ -44,7 +45,7 @@ _MINOR = 0.05  # of the largest σ of the same unit: smaller channels are compar
 
 def broad_spectrum(equations: LinearEquations, omega: NDArray) -> NDArray:
     """Return the shape of a wave spectrum that spans the usual seas, at omega [rad/s]."""
-    low, high = np.multiply(_BROAD_BAND, froude_factor(equations.system.hydro))
+    low, high = np.multiply(_BROAD_BAND, frequency_factor(equations.system.time_scale))
     return np.exp(-((low / omega) ** 4)) / (1 + (omega / high) ** 5)
 
 
@@ -75,7 +76,7 @@ def fit_with_lead(
     lead_time : float
         Time by which the elevation is known in advance [s].
     """
-    scale = froude_factor(waves.hydro)
+    scale = frequency_factor(waves.time_scale)
     top = omega[-1]
     # The force is also fitted beside the band, where an error would excite moorings and tower.
     omega = np.r_[omega[0] * np.linspace(0.1, 0.9, 5), omega, top * np.geomspace(1.005, 3, 200)]
@@ -120,7 +121,7 @@ def _filter_poles(lead_time: float, top: float, scale: float) -> NDArray:
     """Return the fixed poles [rad/s] of the wave filter, one of each conjugate pair.
 
     They cover a band that ends at `top` [rad/s], for an impulse response that lasts `_MEMORY`
-    beyond the `lead_time` [s]. `scale` is the `froude_factor`.
+    beyond the `lead_time` [s]. `scale` is the `frequency_factor`.
     """
     # Poles at equal distances Δω can represent any impulse response that lasts 2π / Δω.
     spacing = 2 * np.pi / (lead_time + _MEMORY / scale)

@@ -17,12 +17,12 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered, reachable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
+from model.froude import frequency_factor
 from model.state_space.direct_loads import with_direct_loads
 from model.state_space.equations import (
     LinearEquations,
     channel_signals,
     force_signals,
-    froude_factor,
     motion_signals,
 )
 from model.state_space.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
@@ -338,7 +338,7 @@ def reduce_equations(
         for name, column in inputs.items():
             force = reindex(exact_waves.at(omega, column), exact_waves.names, to_fit.names)
             targets[name] = force_targets(equations, fitted, omega, force, to_fit.names, data)
-        shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
+        shift = LONG_SHIFT / frequency_factor(waves.time_scale) if long_shift else 0.0
         excitation = _wave_fits(to_fit, columns, targets, shift, call, robust=not jointly)
     else:
         excitation = {
@@ -381,7 +381,8 @@ def _radiation_fit(
     # the accuracy of the whole fit.
     _, band_top = equations.band
     nodes = data[data < NEAR_BAND * band_top]
-    return call(fit_radiation, equations.system.hydro, sensitivity, data=nodes)
+    system = equations.system
+    return call(fit_radiation, system.hydro, sensitivity, data=nodes, time_scale=system.time_scale)
 
 
 def _with_missed_line_loads(equations: LinearEquations, fit: Block, waves: WaveForce) -> WaveForce:

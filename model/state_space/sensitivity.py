@@ -19,7 +19,8 @@ from numpy.typing import NDArray
 from model.conventions import freeze
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.frequencies import midpoints
-from model.state_space.equations import LinearEquations, froude_factor
+from model.froude import frequency_factor
+from model.state_space.equations import LinearEquations
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
 PHASE_WEIGHT = 0.02 / np.radians(2.0)
@@ -192,7 +193,7 @@ def fitting_frequencies(
     ends.
     """
     low, high = equations.band
-    scale = froude_factor(equations.system.hydro)
+    scale = frequency_factor(equations.system.time_scale)
     nodes = data[(data > low) & (data < high)]
     intervals = []
     for start, stop in pairwise([low, *nodes, high]):

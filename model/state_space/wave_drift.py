@@ -20,9 +20,9 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.linalg import block_diag
 
+from model.froude import frequency_factor
 from model.hydro.qtf import QTF
 from model.interpolation import interpolate
-from model.state_space.equations import froude_factor
 from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace
 from model.state_space.wave_flow import filter_grid, filter_outputs, with_filter_outputs
@@ -83,19 +83,15 @@ def fit_drift(
         Frequencies [rad/s] and wave spectrum of the load case, in which the errors count most.
     """
     hydro = reduction.equations.system.hydro
+    scale = frequency_factor(reduction.equations.system.time_scale)
     grid, weight = filter_grid(reduction.equations)
     if sea.any():
         of_load_case = np.interp(grid, omega, sea / sea.max(), left=0, right=0)
         weight = np.sqrt(_BROAD_WEIGHT * weight**2 + of_load_case)
     lowest, highest = drift.grid[[0, -1]]
-    edges = [
-        (1 - _FADE_BELOW) * lowest,
-        lowest,
-        highest,
-        highest + _FADE_ABOVE * froude_factor(hydro),
-    ]
+    edges = [(1 - _FADE_BELOW) * lowest, lowest, highest, highest + _FADE_ABOVE * scale]
     window = np.sin(np.pi / 2 * np.interp(grid, edges, [0.0, 1.0, 1.0, 0.0])) ** 2
-    delay = max(reduction.time_advance, _LEAST_DELAY / froude_factor(hydro))
+    delay = max(reduction.time_advance, _LEAST_DELAY / scale)
     levers = np.repeat([1.0, hydro.length_scale], 3)  # make forces and moments comparable
 
     signals, forms = [], []

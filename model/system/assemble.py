@@ -78,6 +78,8 @@ class System:
         That among the `user_forces` which belongs to an elastic hull.
     tower_base : TowerBase or None
         How the modes of the hull move the turbine; None for a rigid hull.
+    time_scale : float
+        Froude factor on the times of a basin model; 1 at full scale.
     """
 
     dofs: tuple[str, ...]
@@ -102,6 +104,7 @@ class System:
     constrained: Mapping[str, float] = field(default_factory=dict)
     hull: HullLoads | None = None
     tower_base: TowerBase | None = None
+    time_scale: float = 1.0
 
     __repr__ = brief_repr
 

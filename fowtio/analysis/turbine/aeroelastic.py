@@ -73,7 +73,7 @@ def aeroelastic_turbine(
 
     # The air that it meets.
     turbulence = turbulent_wind(operation, structure, model.options)
-    grid = wind_grid(structure, settings)
+    grid = wind_grid(model, settings)
     wind_std = 0.0 if turbulence is None else np.sqrt(grid.variance(turbulence, WIND_FREQUENCIES))
     air = Airflow(
         aerodynamics=model.aerodynamics,
@@ -96,6 +96,7 @@ def aeroelastic_turbine(
         idling,
         turbulence=turbulence if wind_std else None,
         grid=grid,
+        reports_thrust=parked is not None and model.closed_loop,  # as the other load cases do
         all_components=extras.all_components,
     )
 

@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.alerts import note
 from fowtio.analysis.load_case import Operation
-from fowtio.analysis.model import Model
+from fowtio.analysis.model import Model, TurbineKind
 from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
 from fowtio.analysis.turbine.held import held_note, held_point
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
@@ -112,30 +112,40 @@ class ControlledTurbine:
             return False
         return operation.wind_speed > 0 and operation.parked is None
 
-    def uses_blades(self, model: Model) -> bool:
-        """Return whether the turbine is aeroelastic; otherwise it has constant matrices."""
+    def kind(self, model: Model) -> TurbineKind:
+        """Return whether the model's controller closes the loop, and where the loads come from.
+
+        A schedule is no feedback, so it holds rotor speed and blade pitch at its values.
+        """
+        is_held = isinstance(model.controller, RotorSchedule)
         by_table = self.table is not None and self.loads == "table"
-        scheduled = isinstance(model.controller, RotorSchedule)
         has_blades = self.blade_elements and model.aerodynamics is not None
-        return has_blades and not (scheduled and by_table)
+        uses_blades = has_blades and not (is_held and by_table)
+        return TurbineKind(
+            rotor="held" if is_held else "controlled",
+            loads="blades" if uses_blades else "matrices" if self.remainder else "table",
+            matrices=self.remainder,
+            table=self.table,
+            has_given_hub_loads=bool(self.linearised) or by_table,
+        )
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
         speed = operation.wind_speed
+        uses_blades = self.kind(model).loads == "blades"
         schedule = model.controller
         if not isinstance(schedule, RotorSchedule):  # a feedback controller
             loop = _ClosedLoop(self, model, operation, settings)
-            if self.uses_blades(model):
+            if uses_blades:
                 return loop.first_estimate()
             return loop.without_blade_elements()
 
-        # A schedule is no feedback, so rotor speed and blade pitch are held at its values.
         performance = self._performance(model, speed)
         try:
             rotor = schedule.point(performance, speed)
         except ValueError as error:
             raise OperatingPointError(performance.source, speed, error) from None
-        if self.uses_blades(model):
+        if uses_blades:
             held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
             return held_point(model, operation, settings, held, self.inflow)
         # Otherwise the loads are the derivatives of the performance table, on a rigid rotor.
@@ -158,6 +168,7 @@ class ControlledTurbine:
             control_step=self.control_step,
             estimator_performance=self._from_table(model),
             inflow=self.inflow,
+            time_scale=model.time_scale,
         )
         # An equal rotor from the cache has already computed its tables.
         return memory_cached("rotor", content_key(rotor), lambda: rotor, count=4)
@@ -285,7 +296,7 @@ class _ClosedLoop:
                 np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega))
             )
             # The part of the turbulence that the rotor averages out still changes its mean loads.
-            total_variance = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
+            total_variance = wind_grid(model, settings).variance(wind, self.spectra.omega)
             self.disk_wind_std = float(np.sqrt(max(total_variance - self.wind_std**2, 0.0)))
 
         inflow = ", with dynamic inflow" if self.rotor.inflow else ""
@@ -434,7 +445,7 @@ class _ClosedLoop:
         in_wind = RotorInWind(
             # `refinement` divides the time step. Without blade elements, this simulation supplies
             # the blade-passing thrust, which the full step overestimates.
-            refinement=1 if self.turbine.uses_blades(self.model) else 2,
+            refinement=1 if self.turbine.kind(self.model).loads == "blades" else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,
             disk_wind_std=self.disk_wind_std,

@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert, note
 from fowtio.analysis.load_case import SAME_SPEED, Operation
-from fowtio.analysis.model import Model
+from fowtio.analysis.model import Model, TurbineKind
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from model.dynamics.settings import Settings
@@ -37,6 +37,10 @@ class HeldTurbine:
     inflow: DynamicInflow | None = None
 
     uses_controller = False
+
+    def kind(self, model: Model) -> TurbineKind:
+        """Return that the blade model operates in open loop."""
+        return TurbineKind("held", "blades")
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the turbine operates within the range of the wind speeds."""

@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import Operation
-from fowtio.analysis.model import NAME_ELASTODYN, Model
+from fowtio.analysis.model import NAME_ELASTODYN, Model, TurbineKind
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
@@ -32,6 +32,10 @@ class ParkedTurbine:
 
     uses_controller = False
     wind_speeds = ()
+
+    def kind(self, model: Model) -> TurbineKind:
+        """Return a parked rotor; without ElastoDyn's file, it has the matrices at 0 m/s."""
+        return TurbineKind("parked", "matrices" if model.equivalent_structure else "blades")
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the air is calm or the rotor is parked."""

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import cast
 
 import numpy as np
 
 from fowtio.analysis.load_case import SAME_SPEED, Operation
-from fowtio.analysis.model import ALL_DOFS, Model, TurbineModel
+from fowtio.analysis.model import ALL_DOFS, Model, TurbineKind, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients, with_yaw_error
@@ -39,20 +39,28 @@ def turbine_model(model: Model, operation: Operation) -> TurbineModel | None:
     return next(exact, covering[-1]) if covering else None
 
 
+def turbine_kind(model: Model, operation: Operation) -> TurbineKind | None:
+    """Return what the turbine is in an operating condition; None if no turbine model covers it."""
+    turbine = turbine_model(model, operation)
+    return turbine.kind(model) if turbine else None
+
+
+def controlled_turbine(model: Model) -> ControlledTurbine | None:
+    """Return the turbine model whose loop the controller closes; None in open loop."""
+    controlled = (t for t in reversed(model.turbines) if t.kind(model).rotor == "controlled")
+    return cast("ControlledTurbine | None", next(controlled, None))
+
+
 def turbine_table(model: Model, operation: Operation) -> TabulatedTurbine | None:
     """Return the matrices that give the turbine, in open or closed loop; None without any."""
-    turbine = turbine_model(model, operation)
-    if isinstance(turbine, ControlledTurbine):
-        return turbine.remainder
-    return turbine if isinstance(turbine, TabulatedTurbine) else None
+    kind = turbine_kind(model, operation)
+    return kind.matrices if kind else None
 
 
 def is_aeroelastic(model: Model, operation: Operation) -> bool:
     """Return whether the turbine has blade elements, unlike linearisations and rotor tables."""
-    turbine = turbine_model(model, operation)
-    if isinstance(turbine, ControlledTurbine):
-        return turbine.uses_blades(model)
-    return isinstance(turbine, ParkedTurbine | HeldTurbine) and not model.equivalent_structure
+    kind = turbine_kind(model, operation)
+    return kind is not None and kind.loads == "blades"
 
 
 def turbine_modes(model: Model, operation: Operation) -> set[str]:
@@ -72,10 +80,8 @@ def turbine_modes(model: Model, operation: Operation) -> set[str]:
 
 def has_given_hub_loads(model: Model, operation: Operation) -> bool:
     """Return whether a table or linearisations give thrust and torque instead of the blades."""
-    turbine = turbine_model(model, operation)
-    if not isinstance(turbine, ControlledTurbine):
-        return False
-    return bool(turbine.linearised) or (turbine.table is not None and turbine.loads == "table")
+    kind = turbine_kind(model, operation)
+    return kind is not None and kind.has_given_hub_loads
 
 
 def underestimated_channels(model: Model, operation: Operation) -> tuple[str, ...]:

@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert, note
 from fowtio.analysis.load_case import SAME_SPEED, Operation
-from fowtio.analysis.model import ALL_DOFS, NAME_ELASTODYN, Model
+from fowtio.analysis.model import ALL_DOFS, NAME_ELASTODYN, Model, TurbineKind
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from model.conventions import PLATFORM_DOFS
@@ -84,6 +84,10 @@ class TabulatedTurbine:
     def wind_speeds(self) -> tuple[float, ...]:
         """Wind speeds of the matrices [m/s]."""
         return tuple(point.matrices.wind_speed for point in self.points)
+
+    def kind(self, model: Model) -> TurbineKind:
+        """Return that the matrices operate in open loop."""
+        return TurbineKind("held", "matrices", matrices=self)
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the wind speed is in the table's range and the rotor is not parked."""

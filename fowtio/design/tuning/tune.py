@@ -17,7 +17,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, modal_points, named_case
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.selection import controlled_turbine
 from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.discon import has_floating_feedback
@@ -171,8 +171,8 @@ def discon_path(model: Model) -> Path | None:
 
 def _generic_tuning(model: Model, cut_out: float | None) -> GenericTuning:
     """Return ROSCO's generic tuning of the model's rotor; raise ModelError without a controller."""
-    turbine = model.turbines[-1] if model.closed_loop else None
-    if not isinstance(turbine, ControlledTurbine):
+    turbine = controlled_turbine(model)
+    if turbine is None:
         raise ModelError(
             "the model has no controller to tune; name a deck whose turbine operates with "
             "ServoDyn, or a Controller file of ROSCO, in the study"

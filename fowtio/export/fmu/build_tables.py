@@ -44,6 +44,7 @@ from model.environment.airy import depth_profiles, wavenumber
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.frequencies import band_edges, midpoints
+from model.froude import frequency_factor
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.drag.drift_damping import damped
 from model.hydro.drag.linearisation import follows_water, linear_drag_model
@@ -52,7 +53,7 @@ from model.interpolation import interpolate
 from model.loads.channels import response_spectra
 from model.mooring.channels import is_tension
 from model.mooring.yaw_moment import SecondOrderYaw, yaw_spectra
-from model.state_space.equations import LinearEquations, force_signals, froude_factor
+from model.state_space.equations import LinearEquations, force_signals
 from model.state_space.hull_drag import (
     HullDrag,
     exciting_drag,
@@ -188,7 +189,7 @@ def _valid_range(
 ) -> ValidRange:
     """Return the range of the FMU of a load case, whose operating points end at a wind [m/s]."""
     model, point = result.model, result.point
-    length_scale = froude_factor(model.hydro) ** -2  # frequencies vary as 1/√length
+    length_scale = frequency_factor(model.time_scale) ** -2  # frequencies vary as 1/√length
     mooring = point.system.mooring if moorings else None
     overspeed = np.inf
     if point.controlled is not None:
@@ -586,7 +587,7 @@ def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
         return point, intensity
     wind = nominal_wind(model, point.wind_speed)
     system = point.system
-    turbine = system.linear_turbine.in_turbulence(wind, wind_grid(point.structure, result.settings))
+    turbine = system.linear_turbine.in_turbulence(wind, wind_grid(result.model, result.settings))
     system = replace(system, linear_turbine=turbine)
     return replace(point, wind=wind, system=system), _NOMINAL_INTENSITY
 
@@ -695,5 +696,5 @@ def _line_drag(solved: SolvedCase) -> LineDrag:
         channels.nonlinearity[tensions],
         result.omega,
         np.maximum(response_spectra(channels, result.response)[:, tensions], 0.0),
-        HIGH_PASS * froude_factor(result.model.hydro),
+        HIGH_PASS * frequency_factor(result.model.time_scale),
     )

@@ -42,7 +42,8 @@ from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
-from model.state_space.equations import WINDS, froude_factor
+from model.froude import frequency_factor
+from model.state_space.equations import WINDS
 from model.state_space.mooring_table import COORDINATES
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
 from model.state_space.wave_flow import flow_output_names
@@ -449,7 +450,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "excitation_shift_s": None if excitation is None else excitation.shift,
         "reduction_bound": linearised.reduction_bound,
         "wave_heading_rad": linearised.headings,
-        "froude_factor": froude_factor(model.hydro),
+        "froude_factor": frequency_factor(model.time_scale),
         "hub_height_m": model.structure.hub_height,
         "hub_displacement": {
             n: float(arm) for n, arm in zip(names, hub_per_channel, strict=True) if arm

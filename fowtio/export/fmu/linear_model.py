@@ -34,11 +34,11 @@ from fowtio.export.state_space.fit import (
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import operating_point_alerts, require_stable
 from model.dynamics.dofs import reindex
+from model.froude import frequency_factor
 from model.hydro.drag.linearisation import follows_water
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.sections import anchor_tensions
 from model.state_space import ports
-from model.state_space.equations import froude_factor
 from model.state_space.excitation import LONG_SHIFT, WaveForce
 from model.state_space.exciting_drag import (
     drag_growth,
@@ -158,7 +158,7 @@ def linearise(
     check_headings(operating_points.model.hydro, headings)
     if lead_time is not None:
         _check_lead_time(
-            lead_time, LONG_SHIFT / froude_factor(operating_points.model.hydro), groups
+            lead_time, LONG_SHIFT / frequency_factor(operating_points.model.time_scale), groups
         )
     require_plausible(operating_point_alerts(operating_points), case.name)
 

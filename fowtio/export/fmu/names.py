@@ -26,7 +26,7 @@ BASE_UNITS = {  # exponents
 }
 DISPLAY = {"rad": "deg", "rad/s": "deg/s", "rad/s2": "deg/s2", "N": "kN", "N.m": "kN.m", "W": "kW"}
 NOMINAL = {"rad": 0.1, "rad/s": 0.1, "rad/s2": 0.1, "N": 1e6, "N.m": 1e8, "W": 1e6}
-# Sizes in a basin model are those at full scale times these powers of `froude_factor`.
+# Sizes in a basin model are those at full scale times these powers of `frequency_factor`.
 FROUDE_POWERS = {"m": -2, "m/s": -1, "rad": 0, "rad/s": 1, "N": -6, "N.m": -8}
 _SI = {"m/s^2": "m/s2", "rad/s^2": "rad/s2", "N m": "N.m"}
 _SIGNALS = {  # outputs that are no channels

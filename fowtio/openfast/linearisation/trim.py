@@ -88,8 +88,8 @@ class Job:
     free_generator: bool
 
 
-def _time_scale(model: Model) -> float:
-    """Return the Froude time scale of the hub height [s]; 3 s for a 5 MW turbine."""
+def _time_unit(model: Model) -> float:
+    """Return √(hub height / g) [s], the unit of the times of a trim; 3 s for a 5 MW turbine."""
     return float(np.sqrt(model.structure.hub_height / model.gravity))
 
 
@@ -100,7 +100,7 @@ def springs(model: Model, point: OperatingPoint) -> ConstantMatrices:
     turbine, because OpenFAST diverges with a damped, massless platform.
     """
     turbine = widen(turbine_contribution(point.turbine), PLATFORM_DOFS)
-    omega = _SPRING_FREQUENCY / _time_scale(model)
+    omega = _SPRING_FREQUENCY / _time_unit(model)
     inertia = np.diag(turbine.mass).copy()
     surge, _, heave, _, pitch, yaw = range(6)
     # The thrust of an upwind rotor destabilises yaw, which therefore needs a stiffer spring.
@@ -162,7 +162,7 @@ def _set_time_step(job: Job) -> float:
     The step divides the time between two linearisation azimuths, and the duration is a whole number
     of revolutions. Both are based on the time scale √(hub height / g).
     """
-    run, scale = job.run, _time_scale(job.model)
+    run, scale = job.run, _time_unit(job.model)
     # BeamDyn blades (CompElast 2) and pitch actuators need the time step of the deck.
     is_stiff = run[MAIN].integer("CompElast") != 1 or run[ED].flag("PitchDOF", False)
     step = run[MAIN].positive("DT") if is_stiff else scale / _STEPS
@@ -382,7 +382,7 @@ def _set_linearisation(job: Job, duration: float) -> None:
     turning = job.start.rotor_speed > 0
 
     # OpenFAST damps each node. A decay rate σ needs the damping 2 σ m of a typical node mass m.
-    damping_per_mass = 2 * _DECAY_RATE / _time_scale(job.model)
+    damping_per_mass = 2 * _DECAY_RATE / _time_unit(job.model)
     tower_node_mass = (
         structure.tower.mass_density.mean() * structure.tower.length / structure.tower.nodes
     )

@@ -14,11 +14,9 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent
 from fowtio.report.quantities import channel_phrase
-from fowtio.results.checks.hull import basin_scale
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
@@ -76,9 +74,8 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
             effect=settings.tolerance,
             remedy="Remove DragTol from the study, or reduce it.",
         )
-    # The limit is about 300 s for OC4, and is Froude-scaled for smaller floaters.
-    shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
-    if not min(shortest, 300) <= settings.duration <= 1e6:
+    shortest = min((300 * point.system.time_scale for point in points), default=0.0)
+    if not shortest <= settings.duration <= 1e6:
         yield Finding(
             "duration",
             "The expected extremes may be unrealistic, because they refer to a sea state of"
@@ -285,7 +282,7 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
 
     The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth.
     """
-    scale = basin_scale(model)  # Froude scaling: lengths with it, periods with its square root
+    scale = model.froude_scale  # Froude scaling: lengths with it, periods with its square root
     for sea in case.seas:
         height, period = sea.significant_height, sea.peak_period
         if not height:
@@ -487,7 +484,7 @@ def _operation(model: Model) -> Iterator[Finding]:
             )
 
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
-    velocity_scale = np.sqrt(basin_scale(model))  # Froude scaling
+    velocity_scale = model.time_scale  # Froude scaling
     power_density = rating.rated_power / (np.pi * radius**2)
     if np.isfinite(power_density) and not 100 < power_density / velocity_scale**3 < 900:
         yield Finding(
@@ -510,8 +507,8 @@ def _operation(model: Model) -> Iterator[Finding]:
             " speed.",
         )
     for turbine in model.turbines:
-        if isinstance(turbine, ControlledTurbine) and turbine.table is not None:
-            yield from _rotor_table(turbine.table)
+        if (table := turbine.kind(model).table) is not None:
+            yield from _rotor_table(table)
 
 
 @check("rotor", "operation", "Add generator_azimuth to the degrees of freedom.")

@@ -10,7 +10,7 @@ from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.report.quantities import dof_label
-from fowtio.results.checks.hull import basin_scale, cube_side, draft
+from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS, dof_unit
@@ -176,7 +176,7 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     where = point.conditions
     for name, omega in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
-        low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
+        low, high = model.time_scale * np.array([low, high])
         if name in _PERIODS and not omega > 0:
             yield Finding(
                 f"no_stiffness_in_{name}",

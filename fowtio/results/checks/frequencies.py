@@ -14,7 +14,6 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import channel_phrase, compared_channels
-from fowtio.results.checks.hull import basin_scale
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN, has_drag
 from model.catalogue import design_channels
@@ -158,7 +157,7 @@ def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         # The resonance dominates if half the variance lies within about 20 % of its frequency.
         peak_spectrum = np.where(np.abs(np.log(omega / natural)) < 0.2, item.spectra[:, k], 0)
         is_translation = name in PLATFORM_DOFS[:3]
-        std_limit = 0.5 * basin_scale(model) if is_translation else np.radians(1)
+        std_limit = 0.5 * model.froude_scale if is_translation else np.radians(1)
         is_large = item.statistics.std[k] > std_limit
         if is_large and moments(peak_spectrum, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
             ringing[channel] = f"{100 * ratio:.2g} %"
@@ -179,7 +178,7 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max.
     """
     omega = item.omega
-    min_width = 1 / (_SEA_STATE * np.sqrt(basin_scale(model)))  # rad/s
+    min_width = 1 / (_SEA_STATE * model.time_scale)  # rad/s
     if np.diff(omega).min() > min_width:  # the grid cannot show such a peak
         return
 
@@ -296,7 +295,7 @@ def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.inf) -> float:
     """Return the variance of the wave elevation [m²] between two frequencies [rad/s]."""
-    omega = _WAVE_FREQUENCIES / np.sqrt(basin_scale(model))
+    omega = _WAVE_FREQUENCIES / model.time_scale
     bands = wave_spectrum(sea, omega) * integration_weights(omega)
     return float(bands[slice(*np.searchsorted(omega, (low, high)))].sum())
 
@@ -312,7 +311,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
     grid_low, grid_high = 2 * np.pi * np.array(_frequency_range(settings))
     ranges = (  # name, limits [rad/s], and the fraction of the energy that may lie outside
         ("frequency grid", grid_low, grid_high, 0.05),
-        ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.9),
+        ("hydrodynamic data", min(omega[0], 0.2 / model.time_scale), omega[-1], 0.9),
     )
     for sea in case.seas:
         if not (total := _variance(model, sea)) > 0:

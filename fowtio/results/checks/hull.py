@@ -378,15 +378,6 @@ def _long_waves(model: Model) -> Iterator[Finding]:
         )
 
 
-def basin_scale(model: Model) -> float:
-    """Return the Froude scale of the plausibility limits: 1, or a basin model's size over OC4's.
-
-    Both hull and turbine must be small, so that a wrong unit in one of them is still reported.
-    """
-    hull, turbine = model.hydro.length_scale / 24.0, model.structure.hub_height / 90.0
-    return hull if max(hull, turbine) < 0.25 else 1.0
-
-
 def cube_side(hydro: HydroCoefficients) -> float:
     """Return the side [m] of a cube with the displaced volume."""
     return max(hydro.volume or 0.0, 0.0) ** (1 / 3)

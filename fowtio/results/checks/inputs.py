@@ -7,9 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from fowtio.alerts import INFO, WARNING, Alert, first_few
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ALL_DOFS, Model
-from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.held import HeldTurbine
-from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_model, turbine_table
+from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind, turbine_table
 from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
 from fowtio.study.building.source import Source, source_of
@@ -211,8 +209,11 @@ def _aerodynamic_parts(
     study = source.study
     in_wind = case.wind_speed > 0
     has_wind_loads = in_wind and turbine_table(model, case.operation) is None
-    turbine = turbine_model(model, case.operation)
-    has_rotor_model = isinstance(turbine, ControlledTurbine | HeldTurbine)
+    # Matrices in open loop contain the operation of the rotor, and need no model of it.
+    kind = turbine_kind(model, case.operation)
+    has_rotor_model = kind is not None and (
+        kind.rotor == "controlled" or (kind.rotor == "held" and kind.loads != "matrices")
+    )
     has_rotor_table = bool(has_rotor_model and study.rotor and study.rotor.path)
     closed_loop = has_rotor_model and source.original.closed_loop
     aeroelastic = is_aeroelastic(model, case.operation)

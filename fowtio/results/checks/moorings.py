@@ -10,7 +10,7 @@ from fowtio.alerts import INFO, WARNING_EFFECT
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
+from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from model.loads.line_tension import shape_effects
 from model.mooring.lumped_mass import can_be_integrated
@@ -71,8 +71,7 @@ def _is_of_springs(mooring: MooringSystem) -> bool:
 def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report anchors that lie more than 1 m at full scale and 1 % of the depth above the seabed."""
     height = mooring.position[:, 2] + mooring.depth_at(mooring.position)
-    # `basin_scale` is 1 at full scale, and the length scale of a basin model otherwise.
-    limit = max(basin_scale(model), 0.01 * mooring.depth)
+    limit = max(model.froude_scale, 0.01 * mooring.depth)
     raised = [k for k in mooring.points["fixed"] if height[k] > limit]
     if raised and _is_of_springs(mooring):
         yield Finding(
@@ -221,7 +220,7 @@ def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
         # chain 4e6, steel 2.7e7, synthetic ropes up to 1e8
         (
             "stiffness",
-            (ratio < 5e5 * basin_scale(model)) | (ratio > 2e8),
+            (ratio < 5e5 * model.froude_scale) | (ratio > 2e8),
             "a ratio of EA to mass of",
             ratio,
             " N m/kg",

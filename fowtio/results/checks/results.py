@@ -18,7 +18,7 @@ from fowtio.results.checks.equilibrium import (
     small_limit_cycle,
     stall_drives,
 )
-from fowtio.results.checks.hull import basin_scale, cube_side, draft
+from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.catalogue import Location, design_channels, located_at
@@ -296,8 +296,8 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     keel = draft(model) - mean_rise
     case_name = item.case.name
     # A tower base less than 1 m above the water stands for the whole platform, and is not checked.
-    # `basin_scale` is this height [m]: 1 at full scale, and less for a basin model.
-    if crest > height > basin_scale(model):
+    # The Froude scale is this height [m]: 1 at full scale, and less for a basin model.
+    if crest > height > model.froude_scale:
         yield Finding(
             "crest",
             f"The loads of {case_name!r} lack the impact of waves on the tower. The highest crest"

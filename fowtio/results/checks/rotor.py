@@ -12,7 +12,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.resonance import tower_margin
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.selection import turbine_model, underestimated_channels
+from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
 from fowtio.report.quantities import channel_phrase, dof_label
 from fowtio.results.checks.equilibrium import is_rotor_mode
@@ -138,12 +138,9 @@ def _fitted_at_lower_wind(model: Model, point: OperatingPoint) -> Iterator[Findi
         yield Finding("low_wind", text, channels=("PtfmSurge", "PtfmPitch", "TwrBsMyt"))
 
 
-def _acting_controller(model: Model, point: OperatingPoint) -> str:
+def _acting_controller(point: OperatingPoint) -> str:
     """Return the source of the controller in an operating point; empty in open loop."""
-    turbine = turbine_model(model, point.operation)
-    if turbine and turbine.uses_controller and isinstance(model.controller, RotorController):
-        return model.controller.source
-    return ""
+    return point.controlled.rotor.controller.source if point.controlled else ""
 
 
 @check(
@@ -153,7 +150,7 @@ def _acting_controller(model: Model, point: OperatingPoint) -> str:
     " margins with fowtio tune.",
 )
 def _generic_controller(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    if _acting_controller(model, point) == GENERIC:
+    if _acting_controller(point) == GENERIC:
         yield Finding(
             "generic",
             "Rotor speed, platform pitch and tower loads can differ by tens of per cent from the"
@@ -177,7 +174,7 @@ def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Findin
     if servodyn is None or servodyn.discon is None or not servodyn.names_baseline:
         return
     library = servodyn.discon.controller.source
-    if _acting_controller(model, point) != library:
+    if _acting_controller(point) != library:
         return
     text = (
         f"fowtio takes the library {library} to be the baseline controller of the NREL 5 MW turbine"

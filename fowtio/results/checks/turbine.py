@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.alerts import INFO
 from fowtio.analysis.model import ALL_DOFS, Model
-from fowtio.results.checks.hull import basin_scale, cube_side, draft
+from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from model.turbine.structure.blade import BLADE_MODES
 from model.turbine.structure.turbine import Rotor, TurbineStructure
@@ -78,7 +78,7 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
     rotor = structure.rotor
     mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
     area = np.pi / 4 * rotor.diameter**2
-    if not model.equivalent_structure and not 10 < mass / area / basin_scale(model) < 60:
+    if not model.equivalent_structure and not 10 < mass / area / model.froude_scale < 60:
         yield Finding(
             "top_mass",
             "The tower's frequencies and loads may be wrong, because nacelle and rotor weigh"
@@ -204,7 +204,7 @@ def _tower(model: Model) -> Iterator[Finding]:
         radius = np.sqrt(2 * stiffness / np.maximum(tower.mass_density, 1e-9) * 7850 / 2.1e11)
         # Radii of 0.3 to 15 m are plausible. In a basin model of the length scale λ, Froude scaling
         # multiplies EI / m by λ³, and thus the lower limit by λ^1.5.
-        if not (radius.max() < 15 and radius.min() > 0.3 * basin_scale(model) ** 1.5):
+        if not (radius.max() < 15 and radius.min() > 0.3 * model.froude_scale**1.5):
             yield Finding(
                 name,
                 f"The tower's frequency may be wrong, because its {name} stiffness is unusual for"
@@ -243,7 +243,7 @@ def _tip_clearance(model: Model) -> Iterator[Finding]:
     A blade tip below 10 m above still water meets waves; OC4's is 27 m high.
     """
     tip = model.structure.hub_height - model.rotor.diameter / 2
-    if not 10 < tip / basin_scale(model) < 80:
+    if not 10 < tip / model.froude_scale < 80:
         yield Finding(
             "tip_clearance",
             f"Hub height or rotor diameter may be wrong, because the lowest blade tip is {tip:.3g}"

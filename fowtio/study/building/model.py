@@ -352,11 +352,11 @@ def _of_single_files(study: Study, turbine: KnownTurbine) -> dict[str, Any]:
 def _of_deck(deck: Deck) -> dict[str, Any]:
     """Return the arguments of `Model` that a deck adds to those of its modules."""
     # The position of the rotor at standstill
-    azimuth = deck.condition.azimuth or 0.0
-    pitch = deck.condition.held_pitch
-    pitch = deck.elastodyn.blade_pitch if pitch is None else pitch
+    standstill = replace(
+        deck.condition.parked(), azimuth=deck.condition.azimuth or 0.0, idling=False
+    )
     return {
-        "standstill": Parked(blade_pitch=pitch, azimuth=azimuth),
+        "standstill": standstill,
         "air_density": deck.air_density,
         "shear": deck.shear,
         "upflow": deck.upflow,

@@ -8,8 +8,6 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.controlled import ControlledTurbine
-from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.errors import CaseError, Problem
 from fowtio.formats.deck.deck import Deck
 from fowtio.study.study_file import Study
@@ -55,14 +53,13 @@ def turbine_origin(
         blades = "a generic rotor"
     loop = "in closed loop" if model.closed_loop else "at constant rotor speed and blade pitch"
 
-    operating = model.turbines[-1] if model.turbines else None
-    controlled = operating if isinstance(operating, ControlledTurbine) else None
-    if isinstance(operating, HeldTurbine) or (controlled and controlled.uses_blades(model)):
+    loads = model.turbines[-1].kind(model).loads if model.turbines else None
+    if loads == BLADES:
         text = f"The turbine operates {loop} as the blade model, which has ElastoDyn's structure"
         return TurbineOrigin(BLADES, f"{text} and {blades}.", of_files)
-    if controlled and controlled.remainder is None:
+    if loads == "table":
         kind, text = "table", f"The turbine operates {loop} with the loads of a rotor table."
-    elif controlled or model.wind_speeds:
+    elif loads == MATRICES and (model.closed_loop or model.wind_speeds):
         source = study.turbine.path.name if study.turbine else "the .lin files"
         kind, text = MATRICES, f"The turbine operates {loop} with the matrices of {source}"
         text += f", because {reason}." if reason and not study.turbine else "."

@@ -258,16 +258,20 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
     parked = conditions.parked
     if origins["rotor state"] != CHANNELS:
         conditions = _mark_from_inputs(conditions, "rotor state")
-        if turbine.state in ("parked", "idling"):
+        if turbine.is_stopped:
             parked = parked or Parked()
         elif conditions.wind and conditions.wind.speed:
             parked = None
-    if parked is not None:
-        if turbine.state in ("parked", "idling"):
-            parked = replace(parked, idling=turbine.state == "idling", azimuth=turbine.azimuth)
-        if origins["blade pitch"] != CHANNELS and turbine.held_pitch is not None:
-            parked = replace(parked, blade_pitch=turbine.held_pitch)
-            conditions = _mark_from_inputs(conditions, "blade pitch")
+    if parked is None:
+        return replace(conditions, parked=None)
+
+    of_deck = turbine.parked(parked.yaw_error)
+    has_pitch = turbine.is_stopped or turbine.held_pitch is not None
+    pitch = parked.blade_pitch
+    if has_pitch and origins["blade pitch"] != CHANNELS:
+        pitch = of_deck.blade_pitch
+        conditions = _mark_from_inputs(conditions, "blade pitch")
+    parked = replace(of_deck if turbine.is_stopped else parked, blade_pitch=pitch)
     return replace(conditions, parked=parked)
 
 

@@ -44,7 +44,7 @@ def record_settings(
     counts = range(MINIMUM_COUNTS["wind_grid"], _FINEST_GRID + 1)
     return min(
         (replace(settings, wind_grid=count) for count in counts),
-        key=lambda trial: abs(np.log(wind_grid(model.structure, trial).mean_spacing / spacing)),
+        key=lambda trial: abs(np.log(wind_grid(model, trial).mean_spacing / spacing)),
     )
 
 
@@ -62,7 +62,7 @@ def wind_grid_findings(prediction: LoadCaseResult) -> tuple[ChannelFinding, ...]
     model, settings = prediction.model, prediction.settings
     if prediction.point.wind is None or not is_aeroelastic(model, prediction.case.operation):
         return ()
-    grid = wind_grid(model.structure, settings)
+    grid = wind_grid(model, settings)
     text = f"the model has a spacing of {grid.mean_spacing:.3g} m (WindGrid {grid.points})"
     if settings.wind_grid is None:
         text += (

@@ -21,10 +21,10 @@ from scipy.sparse.csgraph import connected_components
 
 from model.conventions import PLATFORM_DOFS, freeze
 from model.frequencies import midpoints
+from model.froude import frequency_factor
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.radiation import added_mass_of_damping, retardation_transform
 from model.hydro.scales import largest_of_kind
-from model.state_space.equations import froude_factor
 from model.state_space.radiation.passivity import (
     DampingCheck,
     check_grid,
@@ -111,7 +111,7 @@ class RadiationFit:
 
 
 def fit_radiation(
-    hydro: HydroCoefficients, responses: ResponseSensitivity, data: NDArray
+    hydro: HydroCoefficients, responses: ResponseSensitivity, data: NDArray, time_scale: float = 1.0
 ) -> RadiationFit:
     """Return a stable, passive state space of the radiation of a body.
 
@@ -125,9 +125,11 @@ def fit_radiation(
         The responses to be reproduced. Poles are placed where errors of K change them much.
     data : (frequencies,) array
         Frequencies at which the coefficients were computed [rad/s].
+    time_scale : float
+        Froude factor on the times of a basin model.
     """
     data = _beside_singularities(hydro, data)
-    omega, floor = _fitting_grid(data, responses.natural, _TOP * froude_factor(hydro))
+    omega, floor = _fitting_grid(data, responses.natural, _TOP * frequency_factor(time_scale))
 
     # The kernel K = B + iω (A - A∞). An error of K has at least the weight `floor`, which the
     # factor `trust` reduces where the data scatter.

@@ -83,6 +83,8 @@ class AeroelasticTurbine(LinearTurbine):
         Equally probable deviations of the rotor speed [rad/s].
     all_components : bool
         Whether the forces of the yaw bearing are channels.
+    reports_thrust : bool
+        Whether the aerodynamic thrust of a parked or idling rotor is a channel.
     """
 
     state: MeanState
@@ -93,6 +95,7 @@ class AeroelasticTurbine(LinearTurbine):
     grid: WindGrid | None = None
     speed_levels: tuple[float, ...] = (0.0,)
     all_components: bool = False
+    reports_thrust: bool = False
 
     condensed = False
     __repr__ = brief_repr
@@ -433,7 +436,9 @@ class AeroelasticTurbine(LinearTurbine):
             signals.append("RotSpeed")
         if self.signals is not None:  # closed loop
             signals.append("GenPwr")
-        return turbine_channels(self.state, signals, all_components=self.all_components)
+        return turbine_channels(
+            self.state, signals, all_components=self.all_components, thrust=self.reports_thrust
+        )
 
     @cached_property
     def matrices(self) -> TurbineMatrices:

@@ -38,7 +38,6 @@ _WITHIN = 0.1  # intensity within the disk at which the effect of turbulence is 
 _INTENSITY, _LENGTH = 0.18, 6.0  # turbulence that ROSCO's estimator assumes, length over the radius
 _SPEED_NOISE, _MODEL_NOISE, _MEAN_NOISE = 0.02, 1e-5, 2.0**2 / 600  # its noise covariances
 _LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s: a transient decays in long steps, then in the given ones
-_FULL_SCALE = 63.0  # m, radius of the NREL 5 MW rotor
 _NO_ESTIMATOR = WindEstimator(kind="filter", gain=0.0, measured=PASS, output=PASS)
 _NO_SMOOTHER = SetPointSmoother(torque_gain=0.0, pitch_gain=0.0, filter=PASS)
 
@@ -61,6 +60,8 @@ class ControlledRotor:
         Coefficients that the controller's wind estimator has. The default are those of the rotor.
     inflow : DynamicInflow, optional
         Delay of the wake. The default is a wake in equilibrium with the wind of the moment.
+    time_scale : float
+        Froude factor on the times and wind speeds of the discretisation; 1 at full scale.
     """
 
     performance: RotorPerformance
@@ -71,6 +72,7 @@ class ControlledRotor:
     gearbox_efficiency: float = 1.0
     estimator_performance: RotorPerformance | None = None
     inflow: DynamicInflow | None = None
+    time_scale: float = 1.0
 
     @property
     def torque_ratio(self) -> float:
@@ -87,11 +89,6 @@ class ControlledRotor:
         return time_step.AssumedRotor(
             float(radius), float(pressure_area), float(estimator.inertia or self.inertia)
         )
-
-    @property
-    def time_scale(self) -> float:
-        """Froude factor on the times and wind speeds of the discretisation; 1 at full scale."""
-        return min(float(np.sqrt(self.performance.radius / _FULL_SCALE)), 1.0)
 
     @property
     def start_winds(self) -> NDArray:

@@ -20,6 +20,7 @@ from model.turbine.structure.kinematics import (
     COORDINATES,
     RIGID_ROTOR_DOFS,
     ROOT_CHANNELS,
+    THRUST_ROW,
     Kinematics,
     multi_blade_rows,
     section_names,
@@ -84,6 +85,7 @@ def turbine_channels(
     *,
     tower: bool = True,
     all_components: bool = False,
+    thrust: bool = False,
 ) -> TurbineChannels:
     """Return the output channels of a turbine in its mean state.
 
@@ -94,6 +96,7 @@ def turbine_channels(
     - If `tower` is true, the loads at the yaw bearing and at further tower sections. The yaw
       bearing has its moments, and with `all_components` its forces too.
     - The `signals`, such as the rotor speed. Their weights are zero; the caller supplies them.
+    - If `thrust` is true, the aerodynamic thrust of the blade elements.
     - The blade channels, if the rotor has three blades.
 
     The result also serves to add loads that are known only by their effect on the platform, such
@@ -106,7 +109,9 @@ def turbine_channels(
     sections = section_names(kinematics.sections)[12:]  # after tower base and yaw bearing
     above_base = (*forces, *_YAW_BEARING, *sections) if tower else ()
     names = (*ACCELERATIONS, *_BASE, *above_base, *signals)
-    selection = reindex(np.eye(len(kinematics.load_names)), kinematics.load_names, names, 0)
+    rows = (*names, THRUST_ROW) if thrust else names
+    names += ("RtAeroFxh",) if thrust else ()
+    selection = reindex(np.eye(len(kinematics.load_names)), kinematics.load_names, rows, 0)
 
     if kinematics.blade_channels and rotor.blades == 3:
         blade_names, blade_selection = _blade_selection(state)

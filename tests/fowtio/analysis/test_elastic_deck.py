@@ -133,7 +133,7 @@ def test_a_hull_mode_that_only_tilts_the_tower_base_has_the_unsteady_loads_of_pi
     np.testing.assert_allclose(wind_lag[:, mode], turbine.wind_lag(omega)[:, pitch])
 
     wind = nominal_wind(model, 16.0)
-    turbulent = on_hull.in_turbulence(wind, wind_grid(model.structure, model.settings))
+    turbulent = on_hull.in_turbulence(wind, wind_grid(model, model.settings))
     assert (turbulent.dofs, turbulent.turbulence) == (on_hull.dofs, wind)
 
 

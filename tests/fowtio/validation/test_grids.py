@@ -34,7 +34,7 @@ def test_a_comparison_has_the_wind_grid_of_turbsim(oc4_folder, tmp_path, of_stud
 
     unknown = replace(reference, grid_spacing=None, wind_fields=())
     settings = record_settings(model, case, unknown, default)
-    assert wind_grid(model.structure, settings).points == POINTS
+    assert wind_grid(model, settings).points == POINTS
 
 
 @pytest.mark.parametrize("cells", [0.1, 0.25, 0.4])

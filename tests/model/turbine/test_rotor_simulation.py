@@ -193,7 +193,7 @@ def test_statistics_of_a_basin_model_follow_froude_scaling():
         )
         blades = replace(full.performance, radius=RADIUS * length)
         scaled = ControlledRotor(
-            performance=blades, inertia=INERTIA * length**5, controller=control
+            performance=blades, inertia=INERTIA * length**5, controller=control, time_scale=time
         )
         psd = 20 * (1 + 30 * omega) ** (-5 / 3) * time**3
         spectra = replace(input_spectra(omega / time, SeaState(kind="still")), wind_spectrum=psd)

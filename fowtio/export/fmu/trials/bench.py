@@ -9,8 +9,8 @@ from fowtio.export.fmu.description import Description
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.simulation.runner import Runner
 from model.conventions import PLATFORM_DOFS
+from model.froude import frequency_factor
 from model.loads.channels import MOTION_CHANNELS
-from model.state_space.equations import froude_factor
 
 TOLERANCE, FATIGUE_TOLERANCE = 0.03, 0.05  # of σ and DEL against `fowtio run`
 STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
@@ -116,7 +116,7 @@ class Bench:
     @property
     def time_scale(self) -> float:
         """Factor on durations: 1 at full scale, and less for a basin model."""
-        return 1 / froude_factor(self.linearised.result.model.hydro)
+        return 1 / frequency_factor(self.linearised.result.model.time_scale)
 
     def available(self, parameters: Mapping[str, float]) -> dict[str, float]:
         """Return those of some parameters that the FMU has."""

@@ -21,9 +21,10 @@ from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, Finding
 from fowtio.parallel import in_threads
 from model.dynamics.dofs import platform_matrix, reindex
+from model.froude import frequency_factor
 from model.mooring.channels import is_tension
 from model.state_space import ports
-from model.state_space.equations import WINDS, LinearEquations, froude_factor
+from model.state_space.equations import WINDS, LinearEquations
 from model.state_space.rational import frequency_response
 from model.state_space.sensitivity import largest_of_unit
 from model.state_space.wind_filter import filter_response
@@ -165,7 +166,7 @@ def _amplitude(linearised: Linearised, runner: Runner, name: str) -> float:
     if name == "Generator.Torque":
         return _TORQUE_SHARE * runner.constant(name)
     amplitude, power = _AMPLITUDES[runner.variables[name].unit]
-    length_scale = froude_factor(linearised.result.model.hydro) ** -2
+    length_scale = frequency_factor(linearised.result.model.time_scale) ** -2
     return amplitude * length_scale**power
 
 
@@ -204,7 +205,7 @@ def _simulated_responses(
     Each input in turn oscillates about its steady value with its entry of `amplitudes`. The
     response is the difference from a simulation in which all inputs are steady.
     """
-    step = _STEP / froude_factor(linearised.result.model.hydro)
+    step = _STEP / frequency_factor(linearised.result.model.time_scale)
     omega = _test_frequencies(linearised.point.modes.frequency, duration=_RECORD * step)
 
     # The input is ramped up and the response settles; only the last `_RECORD` steps are evaluated.

@@ -16,7 +16,8 @@ from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
 from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, Finding
 from fowtio.parallel import in_threads
 from model.conventions import PLATFORM_DOFS
-from model.state_space.equations import froude_factor, motion_signals
+from model.froude import frequency_factor
+from model.state_space.equations import motion_signals
 from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
 
 RELEASE_TOLERANCE = 0.05  # of the largest velocity; a few times the error of the reduced elements
@@ -68,7 +69,7 @@ class _Releases:
     def __init__(self, bench: Bench) -> None:
         """Prepare releases in still water, with step and sizes scaled to the model by Froude."""
         linearised = bench.linearised
-        scale = froude_factor(linearised.result.model.hydro)
+        scale = frequency_factor(linearised.result.model.time_scale)
         self.runner = bench.runner
         self.space = linearised.spaces[linearised.case_index]
         self.drag = drag_of([linearised.result])

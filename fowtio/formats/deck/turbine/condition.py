@@ -7,12 +7,13 @@ not; the input coverage reports both.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from math import radians
+from math import radians, remainder, tau
 
 import numpy as np
 
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.input import InputFile, read_input
+from model.turbine.aero.aerodynamics import Parked
 
 FEATHERED = np.radians(45.0)  # no turbine produces power at a larger blade pitch
 
@@ -27,6 +28,8 @@ class Condition:
         Of the rotor [rad/s]; None if it turns freely.
     held_pitch : float or None
         Of the blades [rad]; None under pitch control.
+    initial_pitch : float
+        Of the blades at the start of the run [rad].
     generating : bool
         Whether the generator is connected.
     azimuth : float or None
@@ -37,6 +40,7 @@ class Condition:
 
     fixed_speed: float | None
     held_pitch: float | None
+    initial_pitch: float
     generating: bool
     azimuth: float | None
     nacelle_yaw: float
@@ -56,6 +60,25 @@ class Condition:
         if self.fixed_speed is not None:
             return "fixed speed"
         return "operating" if self.generating else "idling"
+
+    @property
+    def is_stopped(self) -> bool:
+        """Whether the rotor is parked or idles."""
+        return self.state in ("parked", "idling")
+
+    def yaw_error(self, wind_heading: float) -> float:
+        """Return the angle from the nacelle to a wind direction [rad], between -π and π."""
+        # Rounding removes floating-point noise, which would count as a yaw error.
+        return round(remainder(wind_heading - self.nacelle_yaw, tau), 15)
+
+    def parked(self, yaw_error: float = 0.0) -> Parked:
+        """Return the rotor at rest. Blades under pitch control keep their initial pitch."""
+        return Parked(
+            yaw_error=yaw_error,
+            blade_pitch=self.initial_pitch if self.held_pitch is None else self.held_pitch,
+            azimuth=self.azimuth,
+            idling=self.state == "idling",
+        )
 
 
 def locked_azimuth(elastodyn: InputFile) -> float | None:
@@ -93,6 +116,7 @@ def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: fl
     return Condition(
         fixed_speed=fixed_speed,
         held_pitch=None if held_pitch is None else radians(held_pitch),
+        initial_pitch=radians(elastodyn.number("BlPitch(1)")),
         generating=generating,
         azimuth=azimuth,
         nacelle_yaw=radians(yaw),
