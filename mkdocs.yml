@@ -57,6 +57,7 @@ nav:
       - 1. Analyse your floater: tutorials/first_deck.md
       - 2. Validate the model: tutorials/code_to_code.md
       - 3. Export an FMU: tutorials/first_fmu.md
+      - The whole job in Python: tutorials/python_round.md
       - A worked example without a deck: tutorials/without_a_deck.md
       - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - Your own floater: tutorials/own_floater.md
@@ -102,7 +103,15 @@ nav:
       - Variables and checks of the FMU: reference/fmu_interface.md
       - Optimisation methods and quantities: reference/optimisation_reference.md
       - Bundled studies: reference/reference_studies.md
-      - Python interface: reference/python.md
+      - Python interface:
+          - Overview: reference/python.md
+          - Studies, models and load cases: reference/api/api_model.md
+          - Analysis and results: reference/api/api_results.md
+          - Validation, comparison and calibration: reference/api/api_validation.md
+          - State space and FMU: reference/api/api_export.md
+          - Files, linearisations and errors: reference/api/api_files.md
+          - Time series, lifetime and design: reference/api/api_design.md
+          - Forces and bodies: reference/api/api_forces.md
       - Upgrading: reference/upgrading.md
   - Theory:
       - Equations of the model: theory/theory.md

@@ -10,8 +10,9 @@
 >>> results.plot.rao("PtfmPitch")  # also plot.psd()
 
 `start_study` writes a study to begin with, `new_study` one from the dimensions of a hull.
-`run_study` builds and analyses in one step, `write_results` writes the report, and `compare` sets
-studies, results and time series side by side. `read` and `convert` take any supported file.
+`run_study` builds and analyses in one step, `write_results` writes the report, and `load_results`
+reads it back. `compare` sets studies, results and time series side by side. `read` and `convert`
+take any supported file.
 
 More: `simulate` time series, `sweep` design variants, `validate` against OpenFAST, `state_space`,
 `export_fmu`, `fatigue_study`, `contour_study`, `optimise_study`. Own forces need `fowtio.forces`.
@@ -25,6 +26,7 @@ from __future__ import annotations
 import ast
 import importlib
 import importlib.util
+import warnings
 from pathlib import Path
 
 __version__ = "0.9.0"
@@ -49,8 +51,15 @@ def __getattr__(name: str) -> object:
     """Import a public name when it is first used, so that `import fowtio` stays fast."""
     if name in ("events", "forces"):
         return importlib.import_module(f"fowtio.{name}")
+    if name == "validate_records":
+        text = "fowtio 1.0.0 has renamed validate_records to validate."
+        warnings.warn(text, DeprecationWarning, stacklevel=2)
+        return __getattr__("validate")
     if name not in _PUBLIC:
-        raise AttributeError(f"module 'fowtio' has no attribute {name!r}")
+        from model.names import nearest
+
+        hint = nearest(name, _PUBLIC)
+        raise AttributeError(f"module 'fowtio' has no attribute {name!r}" + (hint and f"; {hint}"))
     value = getattr(importlib.import_module(_PUBLIC[name]), name)
     globals()[name] = value
     return value

@@ -39,6 +39,8 @@ from fowtio.results.farm import analyse_farm as analyse_farm
 from fowtio.results.report.campbell import Campbell as Campbell
 from fowtio.results.report.campbell import campbell as campbell
 from fowtio.results.report.run import write_results as write_results
+from fowtio.results.saved import SavedResults as SavedResults
+from fowtio.results.saved import load_results as load_results
 from fowtio.results.study_results import StudyModel as StudyModel
 from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import analyse as analyse
@@ -52,7 +54,6 @@ from fowtio.study.site import Site as Site
 from fowtio.study.site import load_site as load_site
 from fowtio.study.study_file import Study as Study
 from fowtio.study.study_file import load as load
-from fowtio.validation.against_reference import validate as validate
 from fowtio.validation.calibration.calibrate import calibrate as calibrate
 from fowtio.validation.calibration.results import Calibration as Calibration
 from fowtio.validation.compare.results import Comparison as Comparison
@@ -61,7 +62,7 @@ from fowtio.validation.fmu.comparison import ComparedSimulation as ComparedSimul
 from fowtio.validation.fmu.comparison import simulate_fmu as simulate_fmu
 from fowtio.validation.results import Validation as Validation
 from fowtio.validation.study import StudyValidation as StudyValidation
-from fowtio.validation.study import validate_records as validate_records
+from fowtio.validation.validate import validate as validate
 from model.dynamics.settings import Settings as Settings
 from model.environment.current import Current as Current
 from model.environment.sea import SeaState as SeaState

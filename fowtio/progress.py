@@ -14,6 +14,7 @@ from typing import ParamSpec, TypeVar
 
 from fowtio.threads import one_thread
 from model import trace
+from model.names import require_known_keywords
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -156,6 +157,7 @@ def entry_point(function: Callable[P, R]) -> Callable[P, R]:
         receive = kwargs.pop("progress", None)
         if receive is not None and not callable(receive):
             raise TypeError(f"progress must be a function such as print, not {receive!r}")
+        require_known_keywords(function, kwargs)
         with one_thread(), nullcontext() if receive is None else sent_to(receive):
             return function(*args, **kwargs)
 

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 
+from model.names import suggestion
 from model.reuse import shared_results
 
 STEEL_EXPONENT, BLADE_EXPONENT = 4.0, 10.0  # Wöhler, of welded steel and of glass fibre
@@ -511,7 +512,7 @@ def channel_index(name: str, names: Sequence[str]) -> int:
     Raises
     ------
     KeyError
-        With the known names.
+        With a suggestion.
     """
     if name in names:
         return names.index(name)
@@ -519,7 +520,7 @@ def channel_index(name: str, names: Sequence[str]) -> int:
         patterns = filter(None, (re.escape(known), definition(known).aliases))
         if any(re.fullmatch(pattern, str(name), re.IGNORECASE) for pattern in patterns):
             return k
-    raise KeyError(f"no channel {name}; there are {', '.join(names)}")
+    raise KeyError(f"no channel {name}; {suggestion(name, names)}")
 
 
 def si_units(*names: str) -> dict[str, str]:

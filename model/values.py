@@ -9,6 +9,8 @@ from typing import Any
 
 import numpy as np
 
+from model.names import suggestion
+
 _PLAIN = (str, bytes, int, float, complex, np.generic)
 
 
@@ -112,7 +114,7 @@ def changed(value: Any, path: str, change: Callable[[Any], Any]) -> Any:
         names = [item.name for item in fields(value)]
         if name not in names:
             kind = type(value).__name__
-            raise ValueError(f"{kind} has no field {name!r}; its fields are {', '.join(names)}")
+            raise ValueError(f"{kind} has no field {name!r}; {suggestion(name, names)}")
         return replace(value, **{name: changed(getattr(value, name), rest, change)})
     if not isinstance(value, tuple | np.ndarray):
         raise ValueError(f"the part before {name!r} is {value!r}, which has no elements")

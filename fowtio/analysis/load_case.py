@@ -10,6 +10,7 @@ import numpy as np
 from fowtio.errors import ModelError, require_type
 from model.environment.current import Current
 from model.environment.sea import SeaState
+from model.names import explains_mistakes
 from model.turbine.aero.aerodynamics import Parked
 
 EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
@@ -63,6 +64,13 @@ class Operation(NamedTuple):
     water_level: float = 0.0
 
 
+@explains_mistakes(
+    Hs="sea=fowtio.SeaState(significant_height=...)",
+    Tp="sea=fowtio.SeaState(peak_period=...)",
+    WindDir="wind_heading [rad]",
+    Turbine="parked=fowtio.Parked(idling=...)",
+    idling="parked=fowtio.Parked(idling=True)",
+)
 @dataclass(frozen=True, eq=False, kw_only=True)
 class LoadCase:
     """One sea and wind.

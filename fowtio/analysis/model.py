@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, fields, is_dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
+from typing import Any, Literal, NamedTuple, Protocol
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -16,7 +16,7 @@ from fowtio.analysis.input_names import INPUT_PATHS, exchanged, input_path
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, require_type
 from model.conventions import PLATFORM_DOFS, freeze
 from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
@@ -35,6 +35,7 @@ from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem, mooring_state
+from model.names import suggestion
 from model.reuse import cached_property, read_only
 from model.sizing.floater import reballasted
 from model.sizing.hull import Hull
@@ -59,9 +60,6 @@ from model.turbine.structure.turbine import (
 )
 from model.values import changed, differences, element, leaves
 
-if TYPE_CHECKING:
-    from fowtio.analysis.turbine.tabulated import TabulatedTurbine
-
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")
 ALL_DOFS = ("all",)
@@ -80,8 +78,8 @@ class TurbineKind(NamedTuple):
     loads : {"blades", "matrices", "table"}
         Whether the equations come from the blade model, from the matrices of linearisations, or
         from a rotor performance table on the structure.
-    matrices : TabulatedTurbine or None
-        The matrices over the wind speed, if the turbine has such.
+    matrices : TurbineModel or None
+        The `TabulatedTurbine` with the matrices over the wind speed, if the turbine has such.
     table : RotorTable or None
         The rotor performance table, also if only the controller uses it.
     has_given_hub_loads : bool
@@ -90,7 +88,7 @@ class TurbineKind(NamedTuple):
 
     rotor: Literal["controlled", "held", "parked"]
     loads: Literal["blades", "matrices", "table"]
-    matrices: TabulatedTurbine | None = None
+    matrices: TurbineModel | None = None
     table: RotorTable | None = None
     has_given_hub_loads: bool = False
 
@@ -427,7 +425,8 @@ class Model:
         return self._changed(name, lambda old: value)
 
     def value(self, name: str) -> Any:
-        """Return the value with a name that `with_value` takes; None if there is none."""
+        """Return the value with a name that `with_value` takes; others raise ModelError."""
+        self._require_name(name)
         if path := input_path(name):
             part, _, rest = path.partition(".")
             return element(self._as_in_files(part), rest) if rest else getattr(self, part)
@@ -516,6 +515,8 @@ class Model:
         >>> model.scaled("tower.stiffness_fa", 1.2)
         >>> model.scaled("PC_GS_KP", 0.8)
         """
+        if not np.issubdtype(np.asarray(factor).dtype, np.number):
+            raise TypeError(f"factor is {factor!r}, expected a number or an array of numbers")
         return self._changed(name, lambda old: np.multiply(old, factor))
 
     def with_ballast(self, mass: float, position: ArrayLike) -> Model:
@@ -552,11 +553,55 @@ class Model:
             if (value := element(self.controller, path)) is not None
         }
 
+    def _require_name(self, name: str) -> None:
+        """Raise ModelError with a suggestion unless a name is one that `with_value` takes."""
+        require_type("name", name, str, 'a text, such as "PtfmMass" or "mooring.length"')
+        if input_path(name) or name in rosco_gains(self.drivetrain.gear_ratio):
+            return
+        if name.startswith(TUBE_VALUES):
+            return
+        part: Any = self
+        words = name.split(".")
+        for k, word in enumerate(words):
+            if part is None or word.isdigit():  # such errors are those of the value, not the name
+                return
+            if not hasattr(part, word):
+                known = [item.name for item in fields(part)] if is_dataclass(part) else []
+                known += ["diameter", "wall"] if part is self.tower else []
+                known = [*INPUT_PATHS, *self.gains, *known] if part is self else known
+                hint = suggestion(word, known) if known else "its elements are counted from 0"
+                owner = ".".join(words[:k]) or "the model"
+                raise ModelError(f"{owner} has no value {word!r}; {hint}")
+            part = getattr(part, word)
+
+    def with_changes_of(self, other: Model) -> Model:
+        """Return a copy with the `changes` that another model has against its own files."""
+        if not other.changes:
+            return self
+        assert other.source is not None
+        names_by_part: dict[str, list[str]] = {}
+        for name in other.changes:
+            names_by_part.setdefault(name.partition(".")[0], []).append(name)
+
+        parts = {}
+        for part, names in names_by_part.items():
+            value = getattr(self, part)
+            if not differences(value, getattr(other.source.original, part)):
+                parts[part] = getattr(other, part)
+                continue
+            # The files of the two models differ in this part, so only single values are taken.
+            for name in names:
+                new = element(other, name)
+                value = changed(value, name.partition(".")[2], lambda _, new=new: new)  # type: ignore[misc]
+            parts[part] = value
+        return replace(self, **parts)
+
     def _changed(self, name: str, change: Callable[[Any], Any]) -> Model:
         """Return a copy in which the value `name` is replaced by `change(old value)`.
 
         `name` is a dotted path of attributes, or one of ROSCO's `gains`; see `with_value`.
         """
+        self._require_name(name)
         # A gain of ROSCO stands for an attribute of the controller: attribute = factor × gain.
         if gain := rosco_gains(self.drivetrain.gear_ratio).get(name):
             if name not in self.gains:
@@ -575,13 +620,7 @@ class Model:
                 return self._with_tube(tube, same_outline=name.startswith("tower.wall"))
             return changed(self, name, change)
         except (TypeError, ValueError) as error:
-            hint = ""
-            if not (input_path(name) or hasattr(self, name.partition(".")[0])):
-                hint = f"; the known inputs of files are {', '.join(INPUT_PATHS)}"
-                hint += f"; its gains are {', '.join(self.gains)}" if self.gains else ""
-            if name.startswith("tower.") and self.value(name) is None:
-                hint = f"; {' and '.join(TUBE_VALUES)} resize it"
-            raise ModelError(f"cannot change {name}: {error}{hint}") from None
+            raise ModelError(f"cannot change {name}: {error}") from None
 
     @cached_property
     def changes(self) -> tuple[str, ...]:

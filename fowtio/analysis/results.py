@@ -24,6 +24,7 @@ from model.loads.channels import (
 from model.loads.line_tension import CableLoads, cable_loads
 from model.loads.statistics import Statistics, channel_spectra, stack
 from model.mooring.system import MooringState, mooring_state
+from model.names import suggestion
 from model.reuse import cached_property
 from model.system.assemble import to_platform
 from model.system.closed_loop import RotorSimulation
@@ -163,8 +164,10 @@ def position_of(key: int | str, cases: list[LoadCase]) -> int:
     if not isinstance(key, str):
         return key
     names = [case.name for case in cases]
-    if (count := names.count(key)) != 1:
-        raise KeyError(f"{count} results are named {key!r}; the names are {', '.join(names)}")
+    if key not in names:
+        raise KeyError(f"there is no result of a load case {key!r}; {suggestion(key, names)}")
+    if (count := names.count(key)) > 1:
+        raise KeyError(f"{count} load cases are named {key!r}; select one by its position")
     return names.index(key)
 
 

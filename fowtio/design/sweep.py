@@ -389,7 +389,7 @@ def _by_value(model: Model, values: Mapping[str, Iterable[Any]] | None) -> Itera
     require_type("parameters", values, Mapping, 'a dictionary, {"mooring.length": values}')
     for path, path_values in values.items():
         reference = model.value(path)
-        model.with_value(path, reference)  # raises ModelError for an unknown path
+        model.with_value(path, reference)  # raises ModelError for a value that cannot be changed
         yield _Parameter(path, _listed(path, path_values), reference, partial(_with_value, path))
 
 

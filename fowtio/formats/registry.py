@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, require_type
 from fowtio.formats.by_products import refuse_summary
 from fowtio.formats.deck.coverage.entries import file_coverage, omissions
 from fowtio.formats.deck.deck import OPENFAST_DECK
@@ -192,6 +192,7 @@ def read(path: str | Path) -> Any:
     --------
     >>> mooring = fowtio.read("my_study/input/MAP.dat")
     """
+    require_type("path", path, str | Path, "the path of a file")
     return recognise(path).read(Path(path))
 
 

@@ -79,6 +79,7 @@ def study_dataset(
             origin(operating_points.model),
             history=f"{now} {repeat_command(operating_points)}",
             notes="\n".join(f"{alert.severity}: {alert}" for alert in alerts),
+            alerts=json.dumps(plain(alerts)),
             gravity=operating_points.model.gravity,
             water_density=operating_points.model.density,
             water_depth=operating_points.model.depth,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from html import escape
 from typing import TYPE_CHECKING
@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 _PER = {"waves": "m", "wind": "(m/s)"}  # the units of the inputs
 _DIGITS = "{:.4g}".format
+NO_TURBULENCE = "no load case has turbulence, so there is no transfer function to the wind"
 _MAX_ROWS = 16  # of a table as text; notebooks show all rows
 
 
@@ -78,9 +79,6 @@ class NaturalModes(ShownAsTable):
 class Labelled:
     """What the results of one load case and of a whole study have in common."""
 
-    def _case_results(self) -> Sequence[LoadCaseResult]:
-        raise NotImplementedError
-
     def to_xarray(self) -> xr.Dataset:
         """Return transfer functions, spectra and statistics, with the names of results.nc."""
         raise NotImplementedError
@@ -97,16 +95,6 @@ class Labelled:
     def psd(self) -> xr.DataArray:
         """One-sided PSDs over `channel` and `frequency` [Hz], in `unit` squared per Hz."""
         return self.to_xarray().psd.transpose(..., "channel", "frequency")
-
-    @property
-    def plot(self) -> Plots:
-        """Figures of the results: `plot.rao()` and `plot.psd()`."""
-        loads = self._case_results()
-        return Plots(
-            waves=lambda: wave_transfers(loads),
-            wind=lambda: wind_transfers(loads),
-            spectra=lambda: response_curves(loads),
-        )
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -172,6 +160,15 @@ class Plots:
         return _figure(spectrum_chart(self.spectra(), channels, over=over, log=log), ax)
 
 
+def plots_of(loads: Sequence[LoadCaseResult]) -> Plots:
+    """Return the figures of the results of load cases."""
+    return Plots(
+        waves=lambda: wave_transfers(loads),
+        wind=lambda: wind_transfers(loads),
+        spectra=lambda: response_curves(loads),
+    )
+
+
 def _figure(chart: Chart, ax: GivenAxes) -> Figure:
     from fowtio.report.plot import chart_figure  # loads matplotlib
 
@@ -194,23 +191,34 @@ def wave_transfers(
     report, which by default are the `loads`. Its further headings have other dashes.
     """
     among = among or loads
-    next_dash = len(COLOURS) * math.ceil(len(among) / len(COLOURS))
+    names = [item.case.name for item in loads]
     degrees = [np.degrees(item.response.excitation.heading) for item in loads]
-    shown = [
-        (item, rank, index, float(headings[index]))
-        for item, headings in zip(loads, degrees, strict=True)
-        for rank, index in enumerate(main_headings(item))
-    ]
-    headings_differ = len({round(heading, 3) for *_, heading in shown}) > 1
+    shown = [main_headings(item) for item in loads]
+    places = [among.index(item) for item in loads]
     return [
-        _curves(
-            item,
-            item.channels.to_wave[index],
-            style=among.index(item) + rank * next_dash,
-            label=f"{item.case.name}, {heading:g}°" if headings_differ else "",
-        )
-        for item, rank, index, heading in shown
+        _curves(loads[k], loads[k].channels.to_wave[index], style, label)
+        for k, index, style, label in heading_styles(names, degrees, shown, places, len(among))
     ]
+
+
+def heading_styles(
+    names: Sequence[str],
+    degrees: Sequence[np.ndarray],
+    shown: Sequence[Sequence[int]],
+    places: Sequence[int] = (),
+    count: int = 0,
+) -> Iterator[tuple[int, int, int, str]]:
+    """Yield the indices of load case and heading, the style and the label of each RAO curve.
+
+    Each load case has a name, its headings in `degrees`, and the indices of those that are `shown`.
+    Its colour is that of its place among `count` load cases, by default among these ones.
+    """
+    next_dash = len(COLOURS) * math.ceil((count or len(names)) / len(COLOURS))
+    headings = {round(degrees[k][index], 3) for k, indices in enumerate(shown) for index in indices}
+    for k, place in enumerate(places or range(len(names))):
+        for rank, index in enumerate(shown[k]):
+            label = f"{names[k]}, {degrees[k][index]:g}°" if len(headings) > 1 else ""
+            yield k, index, place + rank * next_dash, label
 
 
 def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
@@ -224,9 +232,7 @@ def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
 
     windy = {k: item for k, item in enumerate(loads) if has_wind(item)}
     if not windy:
-        raise ValueError(
-            "no load case has turbulence, so there is no transfer function to the wind"
-        )
+        raise ValueError(NO_TURBULENCE)
     return [_curves(item, item.channels.to_wind, style=k) for k, item in windy.items()]
 
 

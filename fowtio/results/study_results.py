@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, fields, replace
+from numbers import Real
 from pathlib import Path
 from textwrap import shorten
 from typing import Any
@@ -29,7 +30,14 @@ from fowtio.report.html import alerts_html
 from fowtio.results import tables
 from fowtio.results.checks import loads_alerts, operating_point_alerts
 from fowtio.results.dataset import case_dataset, study_dataset
-from fowtio.results.labelled import Labelled, NaturalModes, StatisticsTable, statistics_frame
+from fowtio.results.labelled import (
+    Labelled,
+    NaturalModes,
+    Plots,
+    StatisticsTable,
+    plots_of,
+    statistics_frame,
+)
 from fowtio.results.omitted_physics import omitted_physics_alerts
 from fowtio.results.simulation import simulated_series
 from fowtio.study.building.model import build as read_model
@@ -60,8 +68,10 @@ class LabelledResult(LoadCaseResult, Labelled):
     def __repr__(self) -> str:
         return f"<Result of load case {self.case.name!r}: {tables.conditions_label(self.case)}>"
 
-    def _case_results(self) -> tuple[LoadCaseResult, ...]:
-        return (self,)
+    @property
+    def plot(self) -> Plots:
+        """Figures of the result: `plot.rao()` and `plot.psd()`."""
+        return plots_of([self])
 
     def to_xarray(self) -> xr.Dataset:
         """Return transfer functions, spectra and statistics, with the names of results.nc."""
@@ -129,8 +139,10 @@ class StudyResults(Results, Labelled):
             alerts=tuple(by_severity([*alerts, *loads_alerts(operating_points.model, wrapped)])),
         )
 
-    def _case_results(self) -> tuple[LoadCaseResult, ...]:
-        return self.case_results
+    @property
+    def plot(self) -> Plots:
+        """Figures of the results: `plot.rao()` and `plot.psd()`."""
+        return plots_of(self.case_results)
 
     def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
         """Return the statistics in SI units by `case` and `channel`, optionally with resultants.
@@ -273,6 +285,7 @@ class StudyModel(Model):
 
         As in `fowtio modes`, a turbine with its controller is linearised in steady wind.
         """
+        require_type("wind_speed", wind_speed, Real, "a number [m/s]")
         (point,) = modal_points(self, [wind_speed]).points
         return NaturalModes(point)
 

@@ -96,7 +96,12 @@ def has_rotation(item: LoadCaseResult) -> bool:
 
 def main_headings(item: LoadCaseResult) -> list[int]:
     """Return the indices of the headings with the most wave energy, several if they are equal."""
-    energy = item.response.excitation.wave_spectrum.max(axis=1)
+    return strongest_headings(item.response.excitation.wave_spectrum)
+
+
+def strongest_headings(wave_spectrum: np.ndarray) -> list[int]:
+    """Return the `main_headings` of a wave spectrum (headings, frequencies)."""
+    energy = wave_spectrum.max(axis=1)
     largest = np.flatnonzero(energy >= 0.999 * energy.max()) if np.any(energy) else [0]
     return [int(k) for k in largest]
 

@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.model import ALL_DOFS, WIND_SPECTRA
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import FormatError, ModelError, require_type
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.farm import FARM_SUFFIX
 from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
@@ -58,7 +58,6 @@ from fowtio.study.schemas.kinds import (
     TEXT,
     Kind,
     choice,
-    nearest,
     number,
     numbers,
     opened,
@@ -80,6 +79,7 @@ from model.hydro.coefficients import LOW_FREQUENCY
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.loads.sections import ExtraOutputs
 from model.loads.sn_curves import DETAILS, ENVIRONMENTS
+from model.names import nearest
 from model.reuse import cached_property
 from model.turbine.linearisation.table import TurbineTable
 from model.turbine.structure.blade import BLADE_DOFS
@@ -664,6 +664,7 @@ def load(path: str | Path) -> Study:
     --------
     >>> study = fowtio.load("my_study/oc4.fowt")
     """
+    require_type("path", path, str | Path, "the path of a study or a deck")
     path = Path(path)
     if path.suffix.lower() == ".fst":
         return Study(path=path, title=path.stem, deck=path)

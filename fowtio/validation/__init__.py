@@ -1,6 +1,6 @@
 """Validation of the model against time series of OpenFAST or another program.
 
-`study.validate_study` compares everything that a study names. `comparison.validate` compares one
+`study.validate_study` compares everything that a study names. `against_reference` compares one
 load case with its `reference` twice:
 
 1. The prediction is the result of `analyse`, as `fowtio run` reports it.

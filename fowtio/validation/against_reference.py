@@ -26,7 +26,7 @@ from fowtio.formats.series.channels import ERROR, MISMATCH, WAVE, ChannelFinding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.progress import Progress, entry_point, log
+from fowtio.progress import log
 from fowtio.results.checks import loads_alerts
 from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.source import source_of
@@ -108,14 +108,12 @@ SHORTEST_SEGMENT = 50.0  # s, five wave periods
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
-@entry_point
-def validate(
+def validate_reference(
     model: Model | OperatingPoints,
     reference: Reference,
     *,
     quadratic_drag: bool | None = None,
     series: SeriesSource | Sequence[SeriesSource] | None = None,
-    progress: Progress | None = None,
 ) -> Validation:
     """Compare the RAOs, the prediction and the replay of a load case with a reference.
 
@@ -133,8 +131,6 @@ def validate(
     series : DataFrame, TimeSeries or path, or a sequence of them, optional
         Data in place of the files of the reference: the time series of each seed, or one table of
         spectra or RAOs. See `read_timeseries`.
-    progress : callable, optional
-        A function, such as `print`, that receives a message at each step.
 
     Returns
     -------
@@ -145,11 +141,6 @@ def validate(
     ------
     ModelError, FormatError
         The load case is not in the study, a file cannot be read, or nothing in it can be compared.
-
-    Examples
-    --------
-    >>> study = fowtio.load("my_study/oc4.fowt")
-    >>> fowtio.validate(fowtio.build(study), study.references[0]).verdict
     """
     operating_points = on_grid_of_records(as_operating_points(model), reference)
     with_standard_errors = replace(

@@ -21,14 +21,15 @@ from fowtio.alerts import (
     require_plausible,
 )
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model, steady_case
+from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.parallel import workers
-from fowtio.progress import RESULT, Progress, entry_point, log
+from fowtio.progress import RESULT, log
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.model import build
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.study.study_file import Study, load
-from fowtio.validation.against_reference import validate
+from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.causes.search import with_causes
 from fowtio.validation.decay import DecayComparison, compare_decay
 from fowtio.validation.differences import Compared
@@ -166,65 +167,28 @@ class StudyValidation:
         return all(channels and named <= channels for channels in measured.values())
 
 
-@entry_point
 def validate_records(
-    model: str | Path,
+    study: Study | str | Path,
     records: str | Path | Sequence[str | Path],
     folder: str | Path,
     *,
+    changed: Model | None = None,
     discard: float | None = None,
     tolerance: float = Reference.tolerance,
     quadratic_drag: bool | None = None,
     causes: bool = True,
     jobs: int = 1,
-    progress: Progress | None = None,
 ) -> StudyValidation:
-    """Compare a deck or study with time series, each in its own conditions.
+    """Compare a deck or study with time series, each in its own conditions; see `fowtio.validate`.
 
-    The conditions come from the input files beside a record, and otherwise from its channels. Seeds
-    of one condition form one load case.
-
-    Parameters
-    ----------
-    model : path
-        Deck (.fst) or study (.fowt). Its load cases and references are not used.
-    records : path or sequence of path
-        Files, patterns with *, or folders.
-    folder : path
-        Receives the equivalent study file.
-    discard : float, optional
-        Initial transient [s]; by default the first 600 s of a run, but at most a quarter.
-    tolerance : float
-        Allowed relative error of RAO, mean and σ.
-    quadratic_drag : bool, optional
-        Also solve every wave record with quadratic drag; `validate` describes the default.
-    causes : bool
-        Solve a failing load case again with each uncertain condition and switchable part changed.
-    jobs : int
-        Number of processes that compare load cases.
-    progress : callable, optional
-        A function, such as `print`, that receives a message at each step.
-
-    Returns
-    -------
-    StudyValidation
-        The `comparisons` of the load cases, the `decays`, the records that were `not_compared`, and
-        the `verdict`.
-
-    Raises
-    ------
-    FowtioError
-        The model cannot be built, or no record can be compared.
-
-    Examples
-    --------
-    >>> records = "my_study/reference/decay_*.outb"
-    >>> fowtio.validate_records("my_study/input/oc4.fst", records, "decays").verdict
+    The study's own load cases and references are not used. The `folder` receives the equivalent
+    study file. A model that was `changed` in Python passes its changes on to that study's model.
     """
+    study = study if isinstance(study, Study) else load(study)
     paths = [records] if isinstance(records, str | Path) else records
-    inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
+    inferred = infer_study(study, paths, Path(folder), discard=discard, tolerance=tolerance)
     validation = validate_study(
-        inferred.study, quadratic_drag=quadratic_drag, causes=False, jobs=jobs
+        inferred.study, changed=changed, quadratic_drag=quadratic_drag, causes=False, jobs=jobs
     )
     validation = replace(
         validation,
@@ -236,7 +200,12 @@ def validate_records(
 
 
 def validate_study(
-    study: Study, *, quadratic_drag: bool | None = None, causes: bool = True, jobs: int = 1
+    study: Study,
+    *,
+    changed: Model | None = None,
+    quadratic_drag: bool | None = None,
+    causes: bool = True,
+    jobs: int = 1,
 ) -> StudyValidation:
     """Compare a study with all references that it names; see `validate_records`.
 
@@ -255,7 +224,7 @@ def validate_study(
         )
         raise CaseError([Problem(text, study.path)])
 
-    operating_points, errors = _assembled(study)
+    operating_points, errors = _assembled(study, changed)
     # Only errors of the whole model stop the validation; those of a load case leave it out.
     require_plausible(
         alert for alert in operating_point_alerts(operating_points) if not alert.states
@@ -328,9 +297,13 @@ def _announce(outcomes: Sequence[Outcome]) -> None:
             log.log(RESULT, case_line(outcome))
 
 
-def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
+def _assembled(
+    study: Study, changed: Model | None
+) -> tuple[OperatingPoints, dict[str, FowtioError]]:
     """Solve the operating points that references use; return them, and the errors by load case."""
     model = build(study)
+    if changed is not None:
+        model = model.with_changes_of(changed)
     assert model.source is not None
     operating_points = assemble_model(model, (), study.settings)
     errors = {}
@@ -355,7 +328,7 @@ def _compare_row(
             return [compare_decay(operating_points, row)]
         check_recorded_sea(operating_points.model, operating_points.named_case(row.case), row)
         require_plausible(operating_point_alerts(operating_points))
-        comparison = validate(operating_points, row, quadratic_drag=quadratic_drag)
+        comparison = validate_reference(operating_points, row, quadratic_drag=quadratic_drag)
     except FowtioError as error:
         seed = _faulty_seed(error, row.files)
         if seed is None or isinstance(row, DecayReference) or len(row.files) == 1:

@@ -11,6 +11,8 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from numbers import Integral, Real
 
+from model.names import explains_mistakes
+
 MINIMUM_COUNTS = {
     "frequency_count": 50,
     "max_iterations": 1,
@@ -23,6 +25,7 @@ DEL_METHODS = ("rainflow", "dirlik")
 LINE_FREQUENCIES = ("auto", "all")
 
 
+@explains_mistakes()
 @dataclass(frozen=True, kw_only=True)
 class Settings:
     """Every numerical choice that changes a result. The results store their settings.

@@ -12,8 +12,10 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import unit_vector
 from model.environment.airy import intrinsic_frequency, wavenumber
+from model.names import explains_mistakes
 
 
+@explains_mistakes()
 @dataclass(frozen=True, kw_only=True)
 class Current:
     """Sub-surface, near-surface and depth-independent parts of a steady current.

@@ -22,6 +22,7 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import STANDARD_GRAVITY, freeze, wrapped
 from model.environment.current import WavesOnCurrent
 from model.frequencies import integration_weights
+from model.names import explains_mistakes
 
 _PEAK = ("significant_height", "peak_period")
 # parameters of each kind: needed, optional, and those of which exactly one is given
@@ -43,6 +44,9 @@ _SECTORS = 24  # at most, of the directions
 _STEP = 0.03  # of the mean frequency: about the step of the default frequency grid
 
 
+@explains_mistakes(
+    Hs="significant_height", Tp="peak_period", WaveDir="heading [rad]", Spectrum="kind"
+)
 @dataclass(frozen=True, eq=False, kw_only=True)
 class SeaState:
     """A sea: a spectrum, a heading and a spreading.

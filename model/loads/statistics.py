@@ -97,10 +97,17 @@ _CHANNEL_AXIS = {
 class ChannelStatistics(SimpleNamespace):
     """The statistics of one channel: `unit` and the attributes that `Statistics.columns` names."""
 
+    @classmethod
+    def of(cls, unit: str, values: Mapping[str, np.ndarray]) -> ChannelStatistics:
+        """Return the statistics as floats or, for several load cases, as arrays."""
+        return cls(unit=unit, **{key: x if x.ndim else x.item() for key, x in values.items()})
+
     def __repr__(self) -> str:
         shown = (STATISTIC_KEYS[name] for name in ESTIMATES)
         with np.printoptions(formatter={"float": "{:.4g}".format}, threshold=6):
-            values = ", ".join(f"{key}={np.array2string(vars(self)[key])}" for key in shown)
+            values = ", ".join(
+                f"{key}={np.array2string(np.asarray(vars(self)[key]))}" for key in shown
+            )
         return f"<Statistics in {self.unit}: {values}>"
 
 
@@ -171,8 +178,7 @@ class Statistics:
     def __getitem__(self, name: str) -> ChannelStatistics:
         k = self.index(name)
         values = {key: column.take(k, axis=-1) for key, column in self.columns().items()}
-        numbers = {key: value if value.ndim else value.item() for key, value in values.items()}
-        return ChannelStatistics(unit=self.units[k], **numbers)
+        return ChannelStatistics.of(self.units[k], values)
 
     def by_channel(self) -> dict[str, dict]:
         """Return the `unit` and the `columns` of each channel."""

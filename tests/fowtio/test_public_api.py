@@ -45,6 +45,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "linearise": ((nothing, folder), {}, fowtio.FowtioError),
         "load": ((oc4.model.source.study.path,), {}, None),
         "load_optimisation": (("tuscany",), {}, None),
+        "load_results": ((nothing,), {}, fowtio.FowtioError),
         "load_site": (("tuscany",), {}, None),
         "mbc": ((nothing,), {}, fowtio.FowtioError),
         "new_study": ((nothing,), {}, fowtio.FowtioError),
@@ -64,7 +65,6 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "sweep": ((small, oc4.cases, {}), {}, fowtio.FowtioError),
         "tune": ((small,), {}, fowtio.FowtioError),
         "validate": ((oc4, oc4.model.source.study.references[0]), {"series": []}, ValueError),
-        "validate_records": (("a.fst", folder / "absent", folder), {}, fowtio.FowtioError),
         "write_results": ((small, folder), {}, TypeError),
     }
 

@@ -34,6 +34,7 @@ PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), RO
 TUTORIALS = (
     "first_deck",
     "first_fmu",
+    "python_round",
     "without_a_deck",
     "code_to_code",
     "own_floater",
@@ -77,7 +78,11 @@ SMALL_FILES = {
     "2001-01-01 01:00,8,250,1.5,8\n2001-01-01 02:00,18,280,3.6,10.5\n",
     "lines.csv": "Lines,Component,Diameter [m],MBL [kN]\n1 2 3,studless_chain,0.0766,6100\n",
 }
-DOCUMENTED = re.findall(r"^::: (\S+)", PAGES["python"].read_text("utf-8"), re.M)
+DOCUMENTED = [
+    name
+    for page in sorted((ROOT / "docs/reference/api").glob("*.md"))
+    for name in re.findall(r"^::: (\S+)", page.read_text("utf-8"), re.M)
+]
 FUNCTIONS = {
     path.rpartition(".")[2]: value
     for path in DOCUMENTED
@@ -102,7 +107,7 @@ class Command(NamedTuple):
 
 @pytest.mark.parametrize("name", TUTORIALS)
 @pytest.mark.extended
-@pytest.mark.ci_cases("first_deck", "code_to_code", "first_fmu", "own_floater")
+@pytest.mark.ci_cases("first_deck", "code_to_code", "first_fmu", "own_floater", "python_round")
 def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
@@ -367,7 +372,7 @@ def test_example_of_function_runs(name, examples):
             exec(code, names)
 
 
-def test_every_public_name_is_on_the_python_page():
+def test_every_public_name_is_on_a_python_page():
     public = [f"fowtio.{name}" for name in fowtio.__all__ if name != "__version__"]
     public += [f"fowtio.forces.{name}" for name in fowtio.forces.__all__]
     assert set(public) <= set(DOCUMENTED)

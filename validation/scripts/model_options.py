@@ -20,7 +20,7 @@ from fowtio.report.terminal import print_document
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.references import Reference
 from fowtio.study.study_file import load
-from fowtio.validation.against_reference import validate
+from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.results import WAVES, SpectralValidation, Validation
 from model.timeseries.errors import amplitude_error, rao_error
 
@@ -105,7 +105,7 @@ def compare_drag_models(
     Raises
     ------
     ModelError, FormatError
-        As `fowtio.validation.against_reference.validate`.
+        As `fowtio.validation.against_reference.validate_reference`.
     """
     cases = [operating_points.named_case(reference.case)]
     comparisons = {}
@@ -113,7 +113,7 @@ def compare_drag_models(
         log.info(f"drag model {drag}")
         model = operating_points.model.with_value("options.drag_model", drag)
         changed = assemble_model(model, cases, operating_points.settings)
-        comparison = validate(changed, reference, quadratic_drag=False)
+        comparison = validate_reference(changed, reference, quadratic_drag=False)
         if not isinstance(comparison, SpectralValidation) or comparison.replay.rao is None:
             raise ModelError(f"the records of load case {reference.case!r} give no RAOs")
         comparisons[drag] = comparison
@@ -237,7 +237,7 @@ def main() -> None:
     drag: Sequence[DragComparison] = ()
     tower: list[TowerComparison] = []
     for reference in study.references:
-        comparison = validate(operating_points, reference, quadratic_drag=False)
+        comparison = validate_reference(operating_points, reference, quadratic_drag=False)
         tower += compare_tower_loads(operating_points, comparison)
         if comparison.kind == WAVES and not drag:
             drag = compare_drag_models(operating_points, reference)

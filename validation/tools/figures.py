@@ -113,7 +113,7 @@ OF_COMMANDS = {
     "calibrate": (["calibrate my_study/oc4.fowt"], "validation_decays.png"),
 }
 # Figures that the Python examples of their page save as NAME.png
-OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "rosco_and_moordyn")
+OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "rosco_and_moordyn", "python_round")
 
 
 def draw(figure: str) -> None:
@@ -121,7 +121,8 @@ def draw(figure: str) -> None:
     pages = (path.read_text(encoding="utf-8") for path in (ROOT / "docs").glob("[ht]*/*.md"))
     blocks = _BLOCK.findall(next(text for text in pages if f"guides/{figure}.png" in text))
     with TemporaryDirectory() as folder, contextlib.chdir(folder):
-        fowtio.start_study("my_study")
+        if figure != "python_round":  # that tutorial begins with this step
+            fowtio.start_study("my_study")
         for _, title, text in blocks:
             if title and not Path(title).exists():
                 write_file(Path(title), text)

@@ -54,7 +54,7 @@ def controlled_turbine(model: Model) -> ControlledTurbine | None:
 def turbine_table(model: Model, operation: Operation) -> TabulatedTurbine | None:
     """Return the matrices that give the turbine, in open or closed loop; None without any."""
     kind = turbine_kind(model, operation)
-    return kind.matrices if kind else None
+    return cast("TabulatedTurbine | None", kind.matrices) if kind else None
 
 
 def is_aeroelastic(model: Model, operation: Operation) -> bool:

@@ -17,6 +17,7 @@ from fowtio.study.study_file import DESIGN_BASIS, MAX_STRENGTH, Study
 from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.sn_curves import sn_curve
+from model.names import explains_mistakes
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
 # Several times the largest that are built; larger values are in mm or cm and give false passes
@@ -28,6 +29,7 @@ _POSITIVE = (
 _REQUIREMENTS = "years", "frequency_margin", "tower_strength", "member_strength"
 
 
+@explains_mistakes()
 @dataclass(frozen=True, eq=False, kw_only=True)
 class FatigueSettings(MooringSettings):
     """Settings of the fatigue analysis, the mooring checks and the design verdict.

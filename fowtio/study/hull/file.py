@@ -31,8 +31,9 @@ from fowtio.study.hull.members import (
 from fowtio.study.hull.parameters import PARAMETERS, evaluated, is_number
 from fowtio.study.hull.union_mesh import symmetry_of
 from fowtio.study.hull.windio import SUFFIXES, read_windio
-from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
+from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
+from model.names import nearest
 from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
 from model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
 from model.sizing.lines import LineType, Water, mooring_lines

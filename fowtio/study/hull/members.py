@@ -12,10 +12,11 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from fowtio.errors import CaseError, ModelError, Problem, install_hint
-from fowtio.study.schemas.kinds import LENGTH, TEXT, Kind, nearest, number, numbers
+from fowtio.study.schemas.kinds import LENGTH, TEXT, Kind, number, numbers
 from fowtio.study.schemas.schema import REQUIRED, Schema, Value, check_mapping, line_of
 from model.conventions import about_axis, even_angles
 from model.mooring.system import MooringSystem
+from model.names import nearest
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.members import Compartment, MemberLayout
 from model.sizing.station_keeping import LineSection

@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import CaseError, Problem
-from fowtio.study.schemas.kinds import nearest
 from fowtio.study.schemas.schema import line_of
+from model.names import nearest
 
 PARAMETERS = "parameters"
 _LARGEST = 1e20  # far above any inertia or modulus in SI units

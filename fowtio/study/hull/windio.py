@@ -21,10 +21,10 @@ import yaml
 from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.text import read_text
 from fowtio.study.hull.members import SEA_WATER, GivenLines, member_line, sound_hull
-from fowtio.study.schemas.kinds import nearest
 from model.conventions import about_axis
 from model.hydro.strip.shape import between
 from model.mooring.system import MooringSystem
+from model.names import nearest
 from model.reuse import cached_property
 from model.sizing.components import COMPONENTS
 from model.sizing.joined_hull import JoinedHull

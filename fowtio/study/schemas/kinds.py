@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -13,6 +12,7 @@ import numpy as np
 from fowtio.formats import text as texts
 from fowtio.formats.by_products import without_summaries
 from fowtio.formats.units import from_si
+from model.names import nearest
 
 # Values in other units, such as Hz or years, are kept as they are written.
 _CONVERTED = ("%", "deg", "deg/s", "deg/(m/s)", "rpm", "MW", "MPa")
@@ -45,19 +45,6 @@ class Kind:
     unit: str = ""
     options: tuple[str, ...] = ()
     path: bool = False
-
-
-def nearest(word: str, known: Iterable[str]) -> str:
-    """Hint for a misspelt word.
-
-    Returns
-    -------
-    str
-        "did you mean X?", empty when no known word is close.
-    """
-    by_lower = {k.lower(): k for k in known}
-    close = difflib.get_close_matches(word.lower(), by_lower, n=1)
-    return f"did you mean {by_lower[close[0]]}?" if close else ""
 
 
 def number(

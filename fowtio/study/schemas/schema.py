@@ -18,7 +18,8 @@ from fowtio.formats.openfast.input import is_comment, is_rule, named_value, toke
 from fowtio.formats.text import is_number, read_lines
 from fowtio.progress import log
 from fowtio.resources import case_folder
-from fowtio.study.schemas.kinds import Kind, nearest, number
+from fowtio.study.schemas.kinds import Kind, number
+from model.names import nearest
 
 T = TypeVar("T")
 _Line = tuple[int, list[str]]  # its number and its cells

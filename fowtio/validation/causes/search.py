@@ -21,7 +21,7 @@ from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
 from fowtio.study.building.model import build
-from fowtio.validation.against_reference import validate
+from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.causes.changes import (
     TYPICAL_SUBJECTS,
     StudyChange,
@@ -132,7 +132,8 @@ class _Experiments:
 
     def _assembled(self, change: StudyChange, settings: Settings) -> OperatingPoints:
         if change.study is not None and change not in self.models:
-            self.models[change] = build(replace(change.study, cases=(change.case,)))
+            built = build(replace(change.study, cases=(change.case,)))
+            self.models[change] = built.with_changes_of(self.points.model)
         return assemble_model(self.models.get(change, self.points.model), [change.case], settings)
 
     def _solved(self, change: StudyChange) -> LoadCaseResult:
@@ -245,7 +246,7 @@ class _Experiments:
         try:
             with silenced():
                 points = self._assembled(change, self.points.settings)
-                after = validate(points, original.reference, quadratic_drag=needs_drag)
+                after = validate_reference(points, original.reference, quadratic_drag=needs_drag)
         except FowtioError:
             self.unsolved.append(change.setting)
             return None

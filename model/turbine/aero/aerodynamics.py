@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from model.describe import brief_repr
+from model.names import explains_mistakes
 from model.reuse import cached_property, read_only
 from model.turbine.aero.blade_element import (
     BladeElementRotor,
@@ -108,6 +109,7 @@ class Aerodynamics:
         return {}
 
 
+@explains_mistakes(Pitch="blade_pitch [rad]")
 @dataclass(frozen=True, kw_only=True)
 class Parked:
     """A parked or idling rotor.

@@ -666,7 +666,7 @@ class AeroelasticTurbine(LinearTurbine):
     def _needed(self) -> NDArray:
         """Whether each row (rows,) enters the equations, a channel or the simulation."""
         needed = np.abs(self.row_selection).max(axis=0) > 0
-        needed[self._hub_rows] = self.signals is not None
+        needed[self._hub_rows] |= self.signals is not None
         return needed
 
     @property

@@ -18,7 +18,7 @@ from fowtio.report.drawing import Picture
 from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.report.serialise import plain
-from fowtio.report.table import Table, columns, typeset_numbers, without_options
+from fowtio.report.table import Table, columns, typeset_numbers
 from fowtio.report.terminal import to_text
 from fowtio.validation.criteria import PREDICTION, Check
 from fowtio.validation.overview import heat_map, tolerances
@@ -138,13 +138,6 @@ def test_numbers_in_tables_are_typeset():
 )
 def test_numbers_are_typeset_but_not_file_names(text, typeset):
     assert typeset_numbers(text).replace("\N{NARROW NO-BREAK SPACE}", " ") == (typeset or text)
-
-
-def test_only_the_words_about_options_are_removed():
-    assert without_options("It is assumed (--volume, HydroVolume). See 0.5.") == (
-        "It is assumed. See 0.5."
-    )
-    assert without_options("Deck a--b.fst (-- a comment)") == "Deck a--b.fst (-- a comment)"
 
 
 def test_the_heat_map_colours_errors_by_their_tolerance():

@@ -18,7 +18,7 @@ from fowtio.study.references import Reference
 from fowtio.validation.causes import search
 from fowtio.validation.causes.changes import conditions
 from fowtio.validation.causes.report import summary
-from fowtio.validation.study import validate_study
+from fowtio.validation.study import validate_records, validate_study
 from tests.support.models import shared_model
 
 STUDY = """--- FOWTIO STUDY FILE ---
@@ -56,7 +56,7 @@ def test_the_line_of_the_study_does_what_the_report_says(cli, storm, tmp_path):
     assert "second-order wave forces" in first_page
 
     mended = study_with(f"{drift}\n{cause['setting']}")
-    validation = fowtio.validate_records(mended, record, tmp_path, discard=0.0, causes=False)
+    validation = validate_records(mended, record, tmp_path, discard=0.0, causes=False)
     assert validation.comparisons[0].failures == cause["failed_after"] < cause["failed_before"]
 
 
@@ -65,7 +65,7 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     record, study_with = storm
     structure = tmp_path / "input/ElastoDyn.dat"
     structure.write_text(set_values(structure.read_text("utf-8"), {"PtfmMass": "1.4e7"}), "utf-8")
-    (comparison,) = fowtio.validate_records(study_with(""), record, tmp_path).comparisons
+    (comparison,) = validate_records(study_with(""), record, tmp_path).comparisons
     assert comparison.failures
     assert not any(cause.established for cause in comparison.causes)
     assert {"current", "line dynamics"} <= set(comparison.search.tried)
@@ -93,7 +93,7 @@ def test_the_only_trial_is_that_of_the_failing_group(storm, tmp_path, monkeypatc
     monkeypatch.setattr(search, "MOST_TRIALS", 1)
     record, study_with = storm
     study = study_with("quasi_static  LineDynamics")
-    (found,) = fowtio.validate_records(study, record, tmp_path, quadratic_drag=False).comparisons
+    (found,) = validate_records(study, record, tmp_path, quadratic_drag=False).comparisons
     assert found.search.tried == ("line dynamics",)
     assert "current" in found.search.untried
     assert found.causes[0].established
@@ -108,7 +108,7 @@ def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder
     model = re.sub(r"\b0\.6[18]\b", "0.3", text[: text.index("---------------------- LOAD CASES")])
     (tmp_path / "low_drag.fowt").write_text(f"{model}END\n", "utf-8")
     records = [oc4_folder / f"reference/wn7_s{seed}.outb" for seed in (1, 2)]
-    (comparison,) = fowtio.validate_records(
+    (comparison,) = validate_records(
         tmp_path / "low_drag.fowt", records, tmp_path, discard=2000.0, tolerance=0.05
     ).comparisons
     (current,) = (cause for cause in comparison.causes if cause.subject == "current")

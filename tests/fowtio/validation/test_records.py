@@ -20,7 +20,7 @@ from fowtio.validation.overlays import regular_waves
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.replay import responses
 from fowtio.validation.replay.record_checks import _Channel
-from fowtio.validation.study import validate_study
+from fowtio.validation.study import validate_records, validate_study
 from model.environment.sea import SeaState, wave_spectrum
 from model.timeseries.recognition import flat_band, sinusoid, turbulence_class
 from validation.tools.third_party import SHARED
@@ -315,7 +315,7 @@ def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
 @pytest.mark.extended
 def test_one_minute_is_inconclusive(oc4_folder, tmp_path):
     record = write_part(oc4_folder / "reference/op18.outb", tmp_path / "a.outb", 1000, 1060)
-    validation = fowtio.validate_records(oc4_folder / "input/operating.fst", record, tmp_path)
+    validation = validate_records(oc4_folder / "input/operating.fst", record, tmp_path)
     assert validation.verdict == "inconclusive"
 
 
@@ -368,7 +368,7 @@ def test_a_simulation_that_diverges(seeds, kind, code, oc4_folder, tmp_path, mon
         return simulate(result, given)
 
     monkeypatch.setattr(responses, "simulate_channels", diverging_in_the_first)
-    validation = fowtio.validate_records(
+    validation = validate_records(
         oc4_folder / "input/oc4.fst", tmp_path, tmp_path / "out", quadratic_drag=True
     )
     (comparison,) = validation.comparisons
@@ -386,7 +386,7 @@ def test_errors_pass_between_processes():
 def test_white_noise_has_the_rao_errors_of_the_bundled_study(oc4_folder, oc4_validation, tmp_path):
     """One percentage point allows for another transient, and for a turbine without .lin files."""
     deck, records = oc4_folder / "input/oc4.fst", oc4_folder / "reference/wn7_s*.outb"
-    (inferred,) = fowtio.validate_records(deck, records, tmp_path).comparisons
+    (inferred,) = validate_records(deck, records, tmp_path).comparisons
     errors = [{c.name: c.rao_error for c in v.channels} for v in (inferred, oc4_validation)]
     assert errors[0] == pytest.approx(errors[1], abs=0.01)
 
@@ -396,7 +396,7 @@ def test_operation_has_the_errors_of_the_bundled_study(oc4_folder, tmp_path):
     """One percentage point allows for the estimated wave spectrum and mean wind speed."""
     study = fowtio.load(oc4_folder / "oc4_records.fowt")
     bundled = validate_study(replace(study, cases=study.cases[:1], references=study.references[:1]))
-    inferred = fowtio.validate_records(study.deck, study.references[0].files, tmp_path)
+    inferred = validate_records(study.deck, study.references[0].files, tmp_path)
     errors = [{c.name: c.std_error for c in v.comparisons[0].channels} for v in (inferred, bundled)]
     assert errors[0] == pytest.approx(errors[1], abs=0.01)
 
@@ -405,7 +405,7 @@ def test_operation_has_the_errors_of_the_bundled_study(oc4_folder, tmp_path):
 def test_a_regular_wave_gives_one_point_of_the_raos(oc4_folder, tmp_path):
     """OpenFAST had H = 4 m, T = 10 s and a heading of 30°. The target of accuracy is 5 %."""
     deck, record = oc4_folder / "input/oc4.fst", oc4_folder / "reference/regular.outb"
-    validation = fowtio.validate_records(deck, record, tmp_path)
+    validation = validate_records(deck, record, tmp_path)
     sea = validation.inferred[0].sea
     expected = 4 * np.sqrt(2), 10.0, np.radians(30)
     assert (sea.height, sea.period, sea.heading) == pytest.approx(expected, rel=0.01)

@@ -17,7 +17,7 @@ from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.study.references import matches
 from fowtio.validation import overlays
-from fowtio.validation.against_reference import validate
+from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.decay import compare_decay
 from fowtio.validation.figures import _rao_result
 from fowtio.validation.report import validation_document
@@ -29,12 +29,12 @@ pytestmark = pytest.mark.extended
 @pytest.fixture(scope="module")
 def wind(oc4):
     """Three seeds of 3600 s in turbulent wind of 11 m/s and waves."""
-    return validate(oc4, oc4.model.source.study.references[1])
+    return validate_reference(oc4, oc4.model.source.study.references[1])
 
 
 @pytest.fixture(scope="module")
 def steady(oc4):
-    return validate(oc4, oc4.model.source.study.references[2])
+    return validate_reference(oc4, oc4.model.source.study.references[2])
 
 
 @pytest.fixture(scope="module")
@@ -317,7 +317,7 @@ def test_patterns(pattern, name, yes):
 
 @pytest.mark.slow
 def test_a_figure_says_if_an_rao_is_not_evaluated(oc4):
-    comparison = validate(oc4, oc4.model.source.study.references[0])
+    comparison = validate_reference(oc4, oc4.model.source.study.references[0])
     surge = of(comparison, "PtfmSurge")
     assert _rao_result(comparison, surge).endswith("%: pass")
     small = replace(surge, checks=tuple(replace(c, negligible=True) for c in surge.checks))
