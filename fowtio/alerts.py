@@ -239,7 +239,7 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
 
     def root_cause(group: list[Alert]) -> list[Alert]:
         """Follow the groups that explain a group back to one that no other group explains."""
-        causes = (other for other in groups if _explains(other, group[0]))
+        causes = (other for other in groups if all(_explains(other, a) for a in group))
         return next(map(root_cause, causes), group)
 
     roots = [root_cause(group) for group in groups]

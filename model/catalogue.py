@@ -520,6 +520,10 @@ def channel_index(name: str, names: Sequence[str]) -> int:
         patterns = filter(None, (re.escape(known), definition(known).aliases))
         if any(re.fullmatch(pattern, str(name), re.IGNORECASE) for pattern in patterns):
             return k
+    if name in CHANNELS:
+        raise KeyError(
+            f"these results lack {name}; it is an optional channel or one of the resultants"
+        )
     raise KeyError(f"no channel {name}; {suggestion(name, names)}")
 
 

@@ -20,8 +20,11 @@ def nearest(word: str, known: Iterable[str]) -> str:
 
 
 def suggestion(word: str, known: Iterable[str]) -> str:
-    """Return the `nearest` name, or else the first of the known names."""
+    """Return the names that end with a word, the `nearest` one, or the first of the known ones."""
     names = list(known)
+    longer = [name for name in names if name.lower().endswith(str(word).lower())]
+    if 1 < len(longer) <= _MOST_LISTED:
+        return f"did you mean one of {', '.join(longer)}?"
     more = f" and {len(names) - _MOST_LISTED} more" if len(names) > _MOST_LISTED else ""
     return nearest(str(word), names) or f"the names are {', '.join(names[:_MOST_LISTED])}{more}"
 

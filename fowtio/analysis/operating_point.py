@@ -382,7 +382,10 @@ def _in_load_case(case: LoadCase) -> Iterator[None]:
     try:
         yield
     except OperatingPointError as error:
-        remedy = "Below cut-in and above cut-out, set Turbine to parked in table LOAD CASES."
+        remedy = (
+            "Below cut-in and above cut-out, set Turbine to parked in table LOAD CASES"
+            " (parked=fowtio.Parked() in Python)."
+        )
         raise ModelError(f"{case_label(case)}: {error}. {remedy}") from None
 
 

@@ -258,6 +258,24 @@ def openfast(
     clearance: Annotated[
         float, typer.Option(min=10, help="width of the wind field on each side of the rotor [m]")
     ] = 30.0,
+    output_step: Annotated[
+        float | None,
+        typer.Option(min=0.001, max=1, help="time step of the records [s]; default: 0.25"),
+    ] = None,
+    wind_field_step: Annotated[
+        float | None,
+        typer.Option(
+            min=0.01,
+            max=1,
+            help="time step of the turbulent wind [s]; default: two output steps, up to 0.25",
+        ),
+    ] = None,
+    unsteady_aerofoils: Annotated[
+        bool,
+        typer.Option(
+            "--unsteady-aerofoils", help="keep the deck's UA_Mod for a parked or idling rotor"
+        ),
+    ] = False,
     jobs: Annotated[int, typer.Option(min=1, help="parallel OpenFAST runs")] = 2,
     program: Annotated[
         Path | None,
@@ -302,7 +320,9 @@ def openfast(
         duration=duration,
         transient=transient,
         event=event,
-        step=EVENT_STEP if event else runs.Plan.step,
+        step=output_step or (EVENT_STEP if event else runs.Plan.step),
+        wind_field_step=wind_field_step,
+        unsteady_aerofoils=unsteady_aerofoils,
         clearance=clearance,
         library=library,
         allow_deck_libraries=allow_deck_libraries,

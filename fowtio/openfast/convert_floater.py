@@ -15,7 +15,14 @@ from fowtio.atomic import path_inside, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn, additional_arrays
-from fowtio.formats.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
+from fowtio.formats.deck.layouts import (
+    AXIAL,
+    JOINTS,
+    MEMBERS,
+    PRIMARY,
+    SECTIONS,
+    coefficient_columns,
+)
 from fowtio.formats.deck.morison import coefficient_table
 from fowtio.formats.deck.seastate import DeckSea
 from fowtio.formats.mooring.common import MooringFile, rule
@@ -46,7 +53,7 @@ def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) ->
     values = {"PotMod": str(int(hydro.potential_flow))}
     if not source.has("HstMod"):  # earlier versions follow the free surface if waves are stretched
         values["HstMod"] = str(min(sea.input.integer("WaveStMod", 0), 1))
-    if source.number("RdtnDT", None) not in (None, read_input(deck.path).number("DT")):
+    if source.number("RdtnDT", None) not in (None, read_input(deck.path, PRIMARY).number("DT")):
         values["RdtnDT"] = '"DEFAULT"'  # OpenFAST 5 accepts only the main time step
     # A bundled template receives the values of the old file, overridden by those above.
     text = filled(form("HydroDyn.dat"), source, values)

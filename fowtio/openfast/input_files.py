@@ -42,7 +42,7 @@ from fowtio.openfast.controller import ControllerChoice
 from fowtio.openfast.convert_floater import tension_outputs, without_outputs
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
-from fowtio.openfast.turbsim import GRID_POINTS, turbsim_input
+from fowtio.openfast.turbsim import GRID_POINTS, WIND_STEP, turbsim_input
 from fowtio.progress import log
 from fowtio.study.design_physics import major_strips
 from model.environment.sea import SeaState
@@ -79,8 +79,9 @@ _CHANNELS = {
     "ServoFile": ("GenTq", "GenPwr"),
     "InflowFile": ("Wind1VelX", "Wind1VelY"),
 }
-_NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
-"""For a parked rotor, whose angles of attack are outside the range of these models."""
+# A parked rotor has no wake, and by default the steady polars that the model has too.
+_NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0"}
+_STEADY_POLARS = {"UA_Mod": "0", "AFAeroMod": "1"}
 _LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
 _MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
 _MAX_FINE_SAMPLES = 1e8  # where the loads of the tower depend on the grid
@@ -108,6 +109,10 @@ class Run:
         With the transient [s].
     transient, step : float
         Discarded initial part and output step [s].
+    wind_field_step : float or None
+        Time step of the turbulent wind [s]; by default twice `step`, up to `WIND_STEP`.
+    unsteady_aerofoils : bool
+        Whether a parked or idling rotor keeps the deck's unsteady aerodynamics.
     clearance : float
         Width of the wind field on each side of the rotor [m].
     grid_points : int
@@ -135,6 +140,8 @@ class Run:
     duration: float
     transient: float = 0.0
     step: float = STEP
+    wind_field_step: float | None = None
+    unsteady_aerofoils: bool = False
     clearance: float = CLEARANCE
     grid_points: int = GRID_POINTS
     shear: float = 0.0
@@ -259,7 +266,9 @@ def _turbine(
     """
     modules = {"EDFile": _structure(run, point, pitch)}
     if run.case.wind_speed > 0:
-        modules |= {"AeroFile": _NO_WAKE if run.case.parked else {}, "InflowFile": _wind(run, deck)}
+        at_standstill = _NO_WAKE | ({} if run.unsteady_aerofoils else _STEADY_POLARS)
+        modules["AeroFile"] = at_standstill if run.case.parked else {}
+        modules["InflowFile"] = _wind(run, deck)
     if deck.servodyn is not None:
         control = _no_control(pitch) if point.controlled is None else {}
         # A deck that parks its turbine needs the generator and the pitch control switched on.
@@ -339,7 +348,7 @@ def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
         shear=run.shear,
         seed=run.seed,
         period=run.period,
-        step=run.step,
+        step=run.wind_field_step or min(WIND_STEP, 2 * run.step),
         clearance=run.clearance,
         grid_points=run.grid_points,
     )

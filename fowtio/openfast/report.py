@@ -8,6 +8,7 @@ from pathlib import Path
 
 from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.series.read import read_timeseries
@@ -102,7 +103,7 @@ def _step_alerts(runs: Sequence[Run], mains: dict[str, Path]) -> Iterator[Alert]
     validation/scripts/inflow_time_step.py. `mains` has the main file of each run by its name.
     """
     for run in runs:
-        main = read_input(mains[run.name])
+        main = read_input(mains[run.name], PRIMARY)
         if not run.intensity or run.case.parked or main.integer("CompAero", 0) != 2:
             continue
         dbemt_mod = read_input(main.file("AeroFile")).integer("DBEMT_Mod", 0)

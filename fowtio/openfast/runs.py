@@ -77,6 +77,10 @@ class Plan:
         Width of the wind field on each side of the rotor [m].
     step : float
         Output step [s].
+    wind_field_step : float or None
+        Time step of the turbulent wind [s]; by default twice `step`, up to 0.25 s.
+    unsteady_aerofoils : bool
+        Whether a parked or idling rotor keeps the deck's unsteady aerodynamics.
     duration, transient : float
         Of a record [s]; the run has both. The default duration is one hour, or suits the event.
     event : Event or None
@@ -94,6 +98,8 @@ class Plan:
     first_seed: int = 1
     clearance: float = CLEARANCE
     step: float = STEP
+    wind_field_step: float | None = None
+    unsteady_aerofoils: bool = False
     duration: float | None = None
     transient: float = 600.0
     event: Event | None = None
@@ -189,6 +195,8 @@ def _planned_run(
         duration=(plan.duration or DURATION) + plan.transient,
         transient=plan.transient,
         step=plan.step,
+        wind_field_step=plan.wind_field_step,
+        unsteady_aerofoils=plan.unsteady_aerofoils,
         clearance=plan.clearance,
         grid_points=operating_points.settings.wind_grid or GRID_POINTS,
         switches=_rotor_switches(source.study, deck, operating_points.point_of(case)),
@@ -609,6 +617,10 @@ def _description(run: Run, deck: Deck) -> str:
         options += f"wind grid {run.grid_points}\n"
     if run.intensity and run.clearance != CLEARANCE:
         options += f"clearance {run.clearance:g} m\n"
+    if run.intensity and run.wind_field_step:
+        options += f"wind field step {run.wind_field_step:g} s\n"
+    if case.parked and run.unsteady_aerofoils:
+        options += "unsteady aerofoils\n"
     if run.event is not None:
         options += f"event at {run.transient:g} s: {run.uniform_wind or run.event}\n"
     return (

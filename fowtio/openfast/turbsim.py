@@ -8,7 +8,7 @@ from model.turbine.structure.turbine import TurbineStructure
 
 GRID_POINTS = 17
 """Along each side, by default. TurbSim's time grows with the sixth power of this number."""
-_STEP = 0.25  # s
+WIND_STEP = 0.25  # s; the longest default time step of a wind field
 
 
 def turbsim_input(
@@ -28,7 +28,7 @@ def turbsim_input(
     The wind has Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
     of lateral and vertical turbulence, which would then cancel over a rotor; that of the
     longitudinal component is used. The grid is the model's `WindGrid`; a wider field has more
-    columns. `period` is the duration of the field [s], `step` OpenFAST's output step [s], and
+    columns. `period` is the duration of the field [s], `step` its time step [s], and
     `clearance` the width of the field on each side of the rotor [m].
     """
     hub_height, diameter = structure.hub_height, structure.rotor.diameter
@@ -46,7 +46,7 @@ def turbsim_input(
         seed=seed,
         points=grid.points,
         lateral_points=grid.points + more_columns,
-        step=min(_STEP, 2 * step),
+        step=f"{step:g}",
         duration=f"{period:g}",
         shear=f"{shear:g}",
         hub=f"{hub_height:.2f}",

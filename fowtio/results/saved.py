@@ -63,6 +63,8 @@ class SavedResults(Labelled):
         names = self.case_names
         if isinstance(key, str) and key not in names:
             raise KeyError(f"there is no load case {key!r}; {suggestion(key, names)}")
+        if not isinstance(key, str) and not -len(names) <= key < len(names):
+            raise IndexError(f"there is no load case {key}; the results have {len(names)}")
         index = names.index(key) if isinstance(key, str) else range(len(names))[key]
         if "case" not in self.data.dims:
             return self
@@ -125,7 +127,7 @@ def load_results(path: str | Path) -> SavedResults:
     require_type("path", path, str | Path, "the folder of the results, or its file results.nc")
     file = Path(path) / "results.nc" if Path(path).is_dir() else Path(path)
     if not file.is_file():
-        raise FormatError(file, expected="the file results.nc of fowtio run", found="no file")
+        raise FormatError(file, hint="It does not exist. Name a folder that fowtio run wrote.")
     data = read_results(file)
     return SavedResults(data, _alerts(data))
 

@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.model import ALL_DOFS, WIND_SPECTRA
-from fowtio.errors import FormatError, ModelError, require_type
+from fowtio.errors import CaseError, FormatError, ModelError, Problem, require_type
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.farm import FARM_SUFFIX
 from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
@@ -666,6 +666,10 @@ def load(path: str | Path) -> Study:
     """
     require_type("path", path, str | Path, "the path of a study or a deck")
     path = Path(path)
+    if path.is_dir():
+        inside = sorted(p.name for pattern in ("*.fowt", "*.fst") for p in path.glob(pattern))
+        example = f", such as {path / inside[0]}" if inside else ""
+        raise CaseError([Problem(f"this is a folder; name a study or a deck{example}", path)])
     if path.suffix.lower() == ".fst":
         return Study(path=path, title=path.stem, deck=path)
     if path.suffix.lower() == FARM_SUFFIX:

@@ -212,6 +212,11 @@ def _lead(study: StudyValidation) -> str:
     model = study.operating_points.model
     if (source := source_of(model)) and source.study.linearisations:
         sentences.append(turbine_statement(model))
+    if model.changes:
+        sentences.append(
+            f"The model was changed in Python ({', '.join(model.changes)}), and the study file"
+            " lacks these changes."
+        )
     assumed = dict.fromkeys(name for case in study.inferred for name in case.assumptions)
     if assumed:
         sentences.append(f"Section 1 lists what had to be assumed: {', '.join(assumed)}.")

@@ -62,11 +62,13 @@ def validate(
         Files, patterns with *, or folders. By default, the references that the study names are
         compared. One of `Study.references` gives the comparison of just that load case.
     folder : str or Path, optional
-        Receives the report and the workbook and, for given files, the equivalent study.
+        Receives the report and the workbook and, for given files, a study with their conditions.
+        That study lacks any changes that were made in Python.
     discard : float, optional
         Initial transient of given files [s]; by default 600 s, but at most a quarter of a run.
     tolerance : float, optional
         Allowed relative error of RAO, mean and standard deviation in given files; by default 0.1.
+        Free decays have their own tolerances.
     quadratic_drag : bool, optional
         Also solve every wave record with quadratic drag, which shows the error of its
         linearisation. By default, this is done where it can change or explain a verdict.
@@ -104,6 +106,9 @@ def validate(
         raise TypeError(
             "discard and tolerance apply to given files; a study's references have both"
         )
+
+    if tolerance is not None and not 0 < tolerance < 1:
+        raise ValueError(f"tolerance is {tolerance:g}, expected a fraction, such as 0.1 for 10 %")
 
     if isinstance(records, Reference):
         if folder is not None:

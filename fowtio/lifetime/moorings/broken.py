@@ -217,6 +217,8 @@ def _alerts(result: LoadCaseResult) -> list[Alert]:
     """Return the warnings of a result that do not follow from any broken line; raise its errors."""
     alerts = [a for a in all_alerts(result.model, [result]) if a.code not in _EXPECTED]
     require_plausible(alerts)
+    # A large drift is expected too. Its alert would give the offset in the moved axes.
+    alerts = [a for a in alerts if (a.code, a.kind) != ("offset", "drift")]
     return [replace(a, states=(result.case.name,)) for a in alerts if a.severity != INFO]
 
 

@@ -51,10 +51,13 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
 def _case_alerts(study: LifetimeLoads) -> list[Alert]:
     """Return the warnings and errors of the load cases, and the further alerts of broken lines."""
     case_alerts = [alert for alert in study.loads.alerts if alert.severity != INFO]
-    if study.moorings is not None:
-        known = {(alert.code, alert.kind) for alert in case_alerts}
-        broken_alerts = study.moorings.broken_alerts
-        case_alerts += [alert for alert in broken_alerts if (alert.code, alert.kind) not in known]
+    intact = tuple(case_alerts)
+    for alert in study.moorings.broken_alerts if study.moorings else ():
+        same_kind = [a for a in intact if (a.code, a.kind) == (alert.code, alert.kind)]
+        in_same_case = (a for a in same_kind if not a.states or {*a.states} & {*alert.states})
+        if not any(a.size >= alert.size for a in in_same_case):
+            # Its own kind keeps it from replacing the alert of the intact moorings.
+            case_alerts.append(replace(alert, kind=f"{alert.kind}_broken") if same_kind else alert)
     return case_alerts
 
 
@@ -73,12 +76,13 @@ def _minor_damage_shares(study: LifetimeLoads, governing: dict[str, LoadCase]) -
 
 
 def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
-    """Return the first of each group of `similar` notes, and how many others it has."""
-    notes = (alert for alert in alerts if alert.severity == INFO)
-    return tuple(
-        f"{first} ({with_count(len(more), 'further note')} like this one)" if more else str(first)
-        for first, *more in similar(notes)
-    )
+    """Return the worst of each group of `similar` notes, and how many others it has."""
+
+    def text(group: list[Alert]) -> str:
+        others = with_count(len(group) - 1, "further note")
+        return f"{worst_of(group)} ({others} like this one)" if group[1:] else str(group[0])
+
+    return tuple(map(text, similar(alert for alert in alerts if alert.severity == INFO)))
 
 
 def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:

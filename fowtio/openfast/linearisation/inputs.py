@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.deck.turbine.elastodyn import PLATFORM_FLAGS
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.openfast.edit import (
@@ -103,7 +104,7 @@ def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunI
     `write_input` has written them. Models that cannot be linearised are switched off, and the
     channels that the trim needs are added. `overrides` are the user's input values, by name.
     """
-    main = read_input(folder / MAIN)
+    main = read_input(folder / MAIN, PRIMARY)
     texts = {MAIN: read_text(main.path), ED: read_text(folder / ED)}
     for file in (AERO, INFLOW, SERVO, HYDRO, SEA):
         module = Path(file).stem
@@ -152,7 +153,7 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
             "would slacken these lines. Use --system turbine, or --set CompMooring=3 if the deck "
             "has a MoorDyn file."
         )
-    if read_input(deck.path).integer("CompMooring") != 1:
+    if read_input(deck.path, PRIMARY).integer("CompMooring") != 1:
         path = write_map(deck.mooring, path_inside(run.folder, "MAP.dat"))
         run.set(MAIN, {"MooringFile": f'"{path.name}"'})
 

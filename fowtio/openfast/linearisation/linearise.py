@@ -19,6 +19,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.atomic import move_file, path_inside, remove_file, work_folder, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import named_libraries, require_permission
@@ -191,7 +192,10 @@ def linearise(
     requests = [replace(template, wind_speed=u, rotor=rotors.get(u)) for u in sorted(speeds)]
     linearisations = _linearise(model, study, deck, requests, folder, tool, jobs)
     # A study can use neither a clamped turbine nor BeamDyn's blades (CompElast 2).
-    if system == "clamped" or read_input(linearisations.points[0].deck).integer("CompElast") != 1:
+    if (
+        system == "clamped"
+        or read_input(linearisations.points[0].deck, PRIMARY).integer("CompElast") != 1
+    ):
         return linearisations
     return replace(
         linearisations, study=_write_study(deck, source.load_cases, linearisations.points, folder)

@@ -456,9 +456,9 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     if too_low or too_high:
         hint = " The value is read in per cent." if too_low else ""
         yield Finding(
-            "turbulence",
+            "low_turbulence" if too_low else "high_turbulence",
             f"The wind loads of {case.name!r} may be wrong, because its turbulence intensity of"
-            f" {100 * intensity:.2g} % is unusual. Offshore, it is 5 to 20 %.{hint}",
+            f" {100 * intensity:.3g} % is unusual. Offshore, it is 5 to 20 %.{hint}",
             size=abs(np.log(intensity / 0.1)),
         )
 

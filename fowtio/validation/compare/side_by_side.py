@@ -81,6 +81,9 @@ def compare(
         for path in paths:
             require_type("a source", path, str | Path, "a path; pass results as {label: results}")
         paths = dict(zip(unique_labels(paths), paths, strict=True))
+    for item in paths.values():
+        expected = "a path or the results of analyse; for saved results, give their folder"
+        require_type("a source", item, str | Path | StudyResults, expected)
     items = {str(label): item for label, item in paths.items()}
     references = _references(items.values(), case)
     sources = _sources(items, references, case, discard)

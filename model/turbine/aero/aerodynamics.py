@@ -131,3 +131,7 @@ class Parked:
     blade_pitch: float = np.pi / 2
     azimuth: float | None = None
     idling: bool = False
+
+    def __post_init__(self) -> None:
+        if self.idling not in (True, False):
+            raise ValueError(f"idling is {self.idling!r}, expected True or False")

@@ -27,7 +27,9 @@ from model.turbine.control.controller import ESTIMATORS, TORQUE_MODES
 
 # Rows of the states. The states of the filters and of the wake follow.
 SPEED, PITCH, TORQUE, POWER, PITCH_INTEGRAL, TORQUE_INTEGRAL, LOW_INTEGRAL, SHIFT = range(8)
-ESTIMATED_SPEED, ESTIMATED_TURBULENCE, ESTIMATED_MEAN, ACCELERATION, FIRST_FILTER = range(8, 13)
+ESTIMATED_SPEED, ESTIMATED_TURBULENCE, ESTIMATED_MEAN, ACCELERATION = range(8, 12)
+# The excesses are those of the last step over the thresholds at which the torque demand jumps.
+PITCH_EXCESS, TORQUE_EXCESS, FIRST_FILTER = range(12, 15)
 WAKE_STATES = 3  # two filters, and the last quasi-steady induced velocity
 WIND_INPUT, VELOCITY_INPUT, PITCH_RATE_INPUT = range(3)
 _THRUST_OUTPUT, _ESTIMATE_OUTPUT = 4, 5  # the outputs before them are the first four states
@@ -460,6 +462,18 @@ def _limited_pi(
 
 
 @kernel
+def _switched_share(excess: float, last_excess: float) -> float:
+    """Return the share of a time step in which a signal is at or above the threshold of a switch.
+
+    The signal exceeds the threshold by `excess` in the middle of the step, and keeps its last rate.
+    A switch at whole steps would make the response jump when the wind or the motion changes
+    slightly, so that an iteration with the floater could alternate between two steps for ever.
+    """
+    change = abs(excess - last_excess) + _NARROWEST
+    return _clip(0.5 + (excess + _NARROWEST) / change, 0.0, 1.0)
+
+
+@kernel
 def _reference_speed(
     law: TorqueLaw, state: NDArray, wind: NDArray, out: NDArray, work: NDArray
 ) -> None:
@@ -487,14 +501,16 @@ def _reference_speed(
 
 @kernel
 def _optimal_torque(
-    law: TorqueLaw, step: float, state: NDArray, speed: NDArray, reference: NDArray, out: NDArray
+    law: TorqueLaw, step: float, state: NDArray, signals: tuple[NDArray, ...], out: NDArray
 ) -> None:
-    """Write the torque demand k Ω² into `out`, with PI control at minimum and rated speed.
+    """Write the torque k Ω² into `out`, with PI control at minimum and rated speed.
 
-    Each PI controller is saturated at its end of the quadratic law, and takes over when it leaves
-    that limit. The upper one holds the rotor `speed` (cases,) at the `reference` [rad/s], with a
+    The signals are the rotor speed, its reference [rad/s], and the least and the most torque that
+    this step allows. Each PI controller is saturated at its end of the quadratic law, and takes
+    over when it leaves that limit. The upper one holds the rotor speed at the reference, with a
     torque of at most `law.transition`.
     """
+    speed, reference, least, most = signals
     at_minimum = law.optimal_gain * law.minimum_speed**2
     at_rated = law.optimal_gain * law.rated_speed**2
     kp = law.proportional
@@ -511,7 +527,11 @@ def _optimal_torque(
         )
 
         below_rated = low if low < at_minimum else law.optimal_gain * speed[c] ** 2
-        out[c] = high if high >= _HIGH_TORQUE * at_rated else below_rated
+        below_rated = _clip(below_rated, least[c], most[c])
+        excess = high - _HIGH_TORQUE * at_rated
+        share = _switched_share(excess, state[TORQUE_EXCESS, c])
+        state[TORQUE_EXCESS, c] = excess
+        out[c] = below_rated + share * (_clip(high, least[c], most[c]) - below_rated)
 
 
 @inlined
@@ -525,43 +545,47 @@ def _control_torque(
     speed, wind, minimum_pitch = signals
     torque = state[TORQUE]
     integral = state[TORQUE_INTEGRAL]
-    rated_torque, demand, reference = work[0], work[1], work[2]
+    rated_torque, demand, reference, least, most = work[0], work[1], work[2], work[3], work[4]
 
     # Above rated wind speed, either the torque or the power is constant.
     for c in range(len(speed)):
         rated_torque[c] = law.rated_torque
         demand[c] = 0.0
+        least[c], most[c] = -np.inf, np.inf
     if law.constant_power:
         shaft_power = law.rated_power / law.efficiency
         for c in range(len(speed)):
             rated_torque[c] = _clip(shaft_power / speed[c], -np.inf, law.highest)
 
-    # Below it, the demand depends on the mode.
     has_pi_control = law.mode != CURVE and law.mode != NO_TORQUE
-    if has_pi_control:
-        _reference_speed(law, state, wind, reference, work[3:])
+    if has_pi_control:  # only these modes limit the torque and its rate
+        _reference_speed(law, state, wind, reference, work[5:])
+        for c in range(len(speed)):
+            falling, rising = torque[c] - law.rate * step, torque[c] + law.rate * step
+            least[c] = _clip(law.lowest, falling, rising)
+            most[c] = _clip(_clip(rated_torque[c], -np.inf, law.highest), falling, rising)
+
+    # Below rated wind speed, the demand depends on the mode.
     if law.mode == CURVE:
         _interpolate(law.curve, speed, demand)
     elif law.mode == OPTIMAL:
-        _optimal_torque(law, step, state, speed, reference, demand)
+        _optimal_torque(law, step, state, (speed, reference, least, most), demand)
     elif has_pi_control:
         kp, ki = law.proportional, law.integral
         for c in range(len(speed)):
             error = reference[c] - speed[c]
-            integral[c], demand[c] = _limited_pi(
+            integral[c], output = _limited_pi(
                 integral[c], kp * error, step * ki * error, law.lowest, rated_torque[c]
             )
+            demand[c] = _clip(output, least[c], most[c])
 
     # The static laws recognise a wind above rated by the pitched blades.
     if law.mode in (CURVE, OPTIMAL):
         for c in range(len(speed)):
-            above_rated = state[PITCH, c] >= minimum_pitch[c] + law.switch_pitch
-            demand[c] = rated_torque[c] if above_rated else demand[c]
-
-    if has_pi_control:  # only these modes limit the torque and its rate
-        for c in range(len(speed)):
-            allowed = _clip(demand[c], law.lowest, _clip(rated_torque[c], -np.inf, law.highest))
-            demand[c] = _clip(allowed, torque[c] - law.rate * step, torque[c] + law.rate * step)
+            excess = state[PITCH, c] - (minimum_pitch[c] + law.switch_pitch)
+            share = _switched_share(excess, state[PITCH_EXCESS, c])
+            state[PITCH_EXCESS, c] = excess
+            demand[c] += share * (_clip(rated_torque[c], least[c], most[c]) - demand[c])
 
     for c in range(len(speed)):
         power = demand[c] * state[SPEED, c] * law.efficiency

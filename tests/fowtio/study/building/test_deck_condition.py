@@ -82,7 +82,7 @@ def test_wind_of_openfast(tmp_path, name):
                 shear=0.2,
                 seed=1,
                 period=60,
-                step=0.05,
+                step=0.1,
                 clearance=10,
                 grid_points=17,
             )
