@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto
+from itertools import chain
 
 from model.names import suggestion
 from model.reuse import shared_results
@@ -40,6 +41,7 @@ class Location(Enum):
 
     PLATFORM = auto()
     MEMBER = auto()
+    HYDRODYNAMICS = auto()  # the loads of the water on the whole hull
     FAIRLEAD = auto()
     ANCHOR = auto()
     TOWER_BASE = auto()
@@ -75,7 +77,7 @@ class ChannelDefinition:
     components : tuple of str
         For a resultant, the channels along x and y.
     place : str
-        The number of a mooring line, or the height of a tower section [m].
+        The number of a mooring line, the height of a tower section [m], or a key of `HYDRO_LOADS`.
     """
 
     name: str
@@ -460,7 +462,39 @@ _DEFINITIONS = (
         aliases=r"WindVyi|vWind|Wind1VelYi|WindHubVelY|HubWindY",
     ),
 )
-CHANNELS = {channel.name: channel for channel in _DEFINITIONS}
+TOTAL_LOAD, WAVE_EXCITATION = "Hydrodynamic", "Wave"
+FIRST_ORDER, SECOND_ORDER = "First-order wave", "Second-order wave"
+RADIATION, HYDROSTATICS = "Radiation", "Hydrostatic"
+
+
+def _hydro_load(load: str, name: str, old_name: str = "") -> list[ChannelDefinition]:
+    """Define three forces and three moments; # stands for F or M in HydroDyn's names."""
+    return [
+        ChannelDefinition(
+            f"{name.replace('#', letter)}{axis}i",
+            unit,
+            Location.HYDRODYNAMICS,
+            f"{load} {kind} {axis}",
+            aliases=old_name and f"{old_name.replace('#', letter)}{axis}i",
+            lateral=(axis == "y") == (letter == "F"),
+            place=load,
+        )
+        for letter, kind, unit in (("F", "force", "N"), ("M", "moment", "N m"))
+        for axis in "xyz"
+    ]
+
+
+_HYDRO_DEFINITIONS = (  # the old names are those up to OpenFAST 2.5
+    _hydro_load(TOTAL_LOAD, "Hydro#"),
+    _hydro_load(FIRST_ORDER, "B1Wvs#1", "Waves#1"),
+    _hydro_load(SECOND_ORDER, "B1Wvs#2", "Waves#2"),
+    _hydro_load(WAVE_EXCITATION, "B1Wvs#", "Waves#"),
+    _hydro_load(RADIATION, "B1Rdt#", "Rdtn#"),
+    _hydro_load(HYDROSTATICS, "B1HdS#", "HdrStc#"),
+)
+HYDRO_LOADS = {six[0].place: tuple(c.name for c in six) for six in _HYDRO_DEFINITIONS}
+"""The six channels of the total load of the water, and of each load on a potential-flow body."""
+CHANNELS = {channel.name: channel for channel in chain(_DEFINITIONS, *_HYDRO_DEFINITIONS)}
 """The channels with fixed names. `definition` also knows those with a number or a height."""
 
 _TENSION = re.compile(r"T(_a)?\[(\d+)\]")

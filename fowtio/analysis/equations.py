@@ -15,8 +15,9 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.environment.current import Current, current_velocity
 from model.hydro.drag.elements import steady_drag, steady_drag_stiffness
+from model.loads.water import HydroLoads
 from model.mooring.network import at_water_level
-from model.system.assemble import System, assemble
+from model.system.assemble import MeanPosition, System, assemble
 from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
 from model.turbine.structure.contributions import (
     constrained_dofs,
@@ -63,8 +64,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         platform_contribution(
             model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", heel
         ),
-        hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
-        *([model.additional] if model.additional else []),
+        *_still_water_parts(model),
         *dampers,
         *([hull.constant] if hull else []),
         *([model.base_modes.matrices] if model.base_modes else []),
@@ -79,15 +79,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         current = current_velocity(profile, model.drag.position[:, 2])
         if mooring and mooring.dynamics and mooring.dynamics.in_waves:
             mooring = replace(mooring, current=profile)
-        parts.append(
-            ConstantMatrices(
-                "steady current",
-                PLATFORM_DOFS,
-                stiffness=steady_drag_stiffness(model.drag, current),
-                force=steady_drag(model.drag, current),
-                source="drag members in still water",
-            )
-        )
+        parts.append(_steady_current(model, current))
 
     # ElastoDyn locks a motion at its reference point, where the model's origin may still move.
     # Such a motion therefore remains a DOF, and a stiff spring holds the reference point.
@@ -124,8 +116,50 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         tower_base=base,
         linear_turbine=point.linear_turbine,
         time_scale=model.time_scale,
+        reports_water=model.options.extras.hydro_loads,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
+
+
+def _still_water_parts(model: Model) -> list[ConstantMatrices]:
+    """Return the hydrostatics, and any additional matrices of HydroDyn."""
+    hydrostatics = hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume")
+    return [hydrostatics, *([model.additional] if model.additional else [])]
+
+
+def _steady_current(model: Model, current: np.ndarray) -> ConstantMatrices:
+    """Return the drag of a current (elements, 3) [m/s] on the hull at rest."""
+    return ConstantMatrices(
+        "steady current",
+        PLATFORM_DOFS,
+        stiffness=steady_drag_stiffness(model.drag, current),
+        force=steady_drag(model.drag, current),
+        source="drag members in still water",
+    )
+
+
+def hydro_loads(model: Model, system: System, mean: MeanPosition) -> HydroLoads:
+    """Return the hydrodynamic loads of a model in its equations of motion.
+
+    As in HydroDyn, they include the weight and the inertia of its ballast water and marine growth.
+    """
+    parts = _still_water_parts(model)
+    if system.current is not None:
+        parts.append(_steady_current(model, system.current))
+    source = model.source
+    if source is not None and (dry := source.stated_body("platform")) is not None:
+        heel = system.linear_turbine.heel
+        whole, without = (
+            platform_contribution(body, model.gravity, "", heel)
+            for body in (source.original.platform, dry)
+        )
+        terms = ("mass", "stiffness", "force")
+        parts.append(replace(whole, **{k: getattr(whole, k) - getattr(without, k) for k in terms}))
+
+    points = source.body_points if source is not None else [np.zeros(3)]
+    has_one_body = len(points) == 1 and np.any(system.hydro.radiation_damping)
+    parts = [widen(part, PLATFORM_DOFS) for part in parts]
+    return HydroLoads(system, mean, parts, points[0] if has_one_body else None)
 
 
 def _signals_at_rest(

@@ -166,6 +166,10 @@ class Provenance(StudyProvenance, Protocol):
     def ballast_stiffness(self) -> NDArray | float:
         """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
 
+    @property
+    def body_points(self) -> list[NDArray]:
+        """The reference points (3,) of the potential-flow bodies [m]."""
+
     def stated_body(self, part: str) -> RigidBody | None:
         """Return platform or nacelle as ElastoDyn states it, if the model adds masses to it."""
 
@@ -573,6 +577,12 @@ class Model:
                 owner = ".".join(words[:k]) or "the model"
                 raise ModelError(f"{owner} has no value {word!r}; {hint}")
             part = getattr(part, word)
+
+    def with_hydro_loads(self, wanted: bool) -> Model:
+        """Return the model with or without the channels of the hydrodynamic loads."""
+        if self.options.extras.hydro_loads == wanted:
+            return self
+        return self.with_value("options.extras.hydro_loads", wanted)
 
     def with_changes_of(self, other: Model) -> Model:
         """Return a copy with the `changes` that another model has against its own files."""

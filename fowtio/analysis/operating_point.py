@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, fields, replace
 import numpy as np
 
 from fowtio.alerts import Alert
-from fowtio.analysis.equations import equations_of_motion
+from fowtio.analysis.equations import equations_of_motion, hydro_loads
 from fowtio.analysis.load_case import LoadCase, Operation, case_label, parked_label, point_label
 from fowtio.analysis.mean_position import Balance, Equilibrium, relinearised, uncoupled
 from fowtio.analysis.model import Model
@@ -430,6 +430,8 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
     if model.hull and model.hull.outputs:
         members = MemberLoads(system, mean, model.hull.outputs, model.options.drag_model)
         outputs = join_outputs([outputs, members.outputs()])
+    if model.options.extras.hydro_loads:
+        outputs = join_outputs([outputs, hydro_loads(model, system, mean).outputs()])
     outputs = with_extras(outputs, system, mean, turbine.structure, model.options.extras)
 
     controlled = turbine_point.controlled

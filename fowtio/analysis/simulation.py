@@ -14,6 +14,7 @@ import numpy as np
 import scipy
 
 from fowtio.analysis.analyse import with_rotor
+from fowtio.analysis.equations import hydro_loads
 from fowtio.analysis.load_case import case_label
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.simulated import sampled_wind, turbine_residuals
@@ -46,7 +47,7 @@ from model.loads.channels import (
 from model.loads.resultants import components
 from model.mooring.line_force import DynamicMooring
 from model.mooring.yaw_moment import SecondOrderYaw
-from model.system.response import system_forces
+from model.system.response import system_forces, water_forces
 from model.turbine.control.forces import RotorFeedback, TurbulentWind
 from model.turbine.control.in_record import (
     WIND_CORRECTION,
@@ -428,6 +429,9 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
 
     qtfs = [qtf for qtf in (result.drift, model.sum_forces) if qtf is not None]
     forces += [SecondOrderInRecord(qtfs, record)]
+    if system.reports_water:
+        loads = hydro_loads(model, system, point.mean)
+        forces = list(loads.in_record(forces, water_forces(linear)))
     if point.controlled is not None and system.rotor is not None:
         rotor = point.rotor_in_wind
         means = point.controlled.means
@@ -456,7 +460,8 @@ def _channels(
     `solved`, and of what the nonlinear forces add to it.
     """
     grid = record.grid
-    response = result.response
+    # The record's own drag and second-order forces replace their `terms` in the channels.
+    response = replace(result.response, terms={})
 
     # The direct effect of the waves is that on a floater at rest.
     at_rest = np.zeros((len(response.dofs), len(grid.heading), len(grid.omega)), complex)

@@ -109,6 +109,8 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     # Only an elastic hull has a `tower_base`.
     if model.closed_loop or second_order or has_current or model.tower_base:
         return False
+    if model.options.extras.hydro_loads:  # a batch would give all floaters those of the first
+        return False
 
     # The wind loads and the periodic loads of blade elements depend on the heel of each floater.
     kind = turbine_kind(model, case.operation)

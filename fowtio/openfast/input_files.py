@@ -20,6 +20,7 @@ from fowtio.atomic import path_inside, remove_file, safe_name, write_file
 from fowtio.errors import ModelError
 from fowtio.events import FEATHER, Event, Release, Shutdown
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.layouts import (
     ELASTODYN_MAIN,
     HYDRODYN_FILE,
@@ -45,6 +46,15 @@ from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydro
 from fowtio.openfast.turbsim import GRID_POINTS, WIND_STEP, turbsim_input
 from fowtio.progress import log
 from fowtio.study.design_physics import major_strips
+from model.catalogue import (
+    CHANNELS,
+    FIRST_ORDER,
+    HYDRO_LOADS,
+    HYDROSTATICS,
+    RADIATION,
+    SECOND_ORDER,
+    TOTAL_LOAD,
+)
 from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
 from model.loads.channels import MOTION_CHANNELS
@@ -231,6 +241,9 @@ def write_input(
         modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
         modules[name] |= _short_wave_grid(run, deck.sea, point, modules[name])
         channels[name] = ("Wave1Elev",)
+    if deck.hydrodyn is not None:
+        modules.setdefault("HydroFile", {})
+        channels["HydroFile"] = (*channels.get("HydroFile", ()), *_hydro_channels(deck.hydrodyn))
 
     # `values` has the values to change in the main file.
     values = _duration_and_output(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
@@ -245,6 +258,16 @@ def write_input(
     if run.intensity:
         _write_wind(run, deck, folder)
     _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))
+
+
+def _hydro_channels(hydrodyn: HydroDyn) -> list[str]:
+    """Return the names of the total load, and of the loads on a single potential-flow body."""
+    loads = [TOTAL_LOAD]
+    if hydrodyn.potential_flow and len(hydrodyn.bodies) == 1:
+        loads += [FIRST_ORDER, SECOND_ORDER, RADIATION, HYDROSTATICS]
+    names = [name for load in loads for name in HYDRO_LOADS[load]]
+    has_old_names = not hydrodyn.input.has("NBody")
+    return [CHANNELS[name].aliases or name for name in names] if has_old_names else names
 
 
 def _module_switches(primary: InputFile, modules: Mapping[str, object]) -> dict[str, str]:

@@ -10,7 +10,14 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.formats.units import converted_unit
-from model.catalogue import BLADE_EXPONENT, STEEL_EXPONENT, Location, definition, located_at
+from model.catalogue import (
+    BLADE_EXPONENT,
+    HYDRO_LOADS,
+    STEEL_EXPONENT,
+    Location,
+    definition,
+    located_at,
+)
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
 from model.loads.channels import MOTION_CHANNELS
@@ -48,6 +55,7 @@ _VECTORS = (
     ("NcIMUTAxs", "NcIMUTAys"),
     ("TwrBsFxt", "TwrBsFyt"),
     ("TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
+    *(vector for six in HYDRO_LOADS.values() for vector in (six[:3], six[3:])),
 )
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind
 _BLADE_DOF = re.compile(r"^(flap|edge)(\d)_.+")

@@ -69,7 +69,9 @@ class Tolerance:
     )
 
     def allowed(self, quantity: str) -> float | None:
-        """Return the tolerance of the attribute with this name."""
+        """Return the tolerance of the attribute with this name, or of a "waveform"."""
+        if quantity == "waveform":  # errors of size and of timing can both be at their limits
+            return None if self.std is None else 2 * self.std
         given = getattr(self, quantity)
         if given is None or not np.isnan(given):
             return given
@@ -144,7 +146,20 @@ class DecayReference(RecordSetup):
 
     channel: str = entry("Channel", TEXT, "channel that decays")
     file: Path = entry("DecayFile", FILE, "time series of the decay")
-    wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed of the operating point", 0.0)
+    wind_speed: float = entry("WindSpeed", number("m/s"), "speed of a steady wind", 0.0)
+    turbine: str | None = entry(
+        "Turbine",
+        choice(("operating", "parked", "idling")),
+        "in wind: operating, parked or idling; -: as in the deck",
+        None,
+    )
+    blade_pitch: float = entry("BladePitch", number("deg"), "if parked or idling", np.pi / 2)
+    azimuth: float | None = entry("Azimuth", number("deg"), "of blade 1, if parked; -: any", None)
+    wind_heading: float = entry("WindDir", number("deg"), "as in table LOAD CASES", 0.0)
+    yaw_error: float = entry("YawError", number("deg"), "as in table LOAD CASES", 0.0)
+    shear: float | None = entry(
+        "Shear", number(minimum=-1, maximum=1), "as in table LOAD CASES", None
+    )
     tolerance: float = entry("Tolerance", number("%"), "largest error of the period", 0.05)
     damping_tolerance: float | None = entry(
         "DampingTol", _OR_NONE, "largest error of the damping ratio; -: not evaluated", 0.2

@@ -565,6 +565,7 @@ _EXTRAS = defaults_of(
         FLAG,
         "also section forces, tip deflections and platform accelerations",
     ),
+    Value("HydroLoads", "hydro_loads", FLAG, "also the hydrodynamic loads on the hull"),
     Value("ModalTowerLoads", "modal_tower_loads", FLAG, "also loads of the modal stiffness"),
     Value("AnchorTensions", "anchor_tensions", FLAG, "also tensions at the anchors"),
     Value("AirGapPoints", "air_gap_points", _POINTS, "points for the relative wave elevation"),

@@ -32,7 +32,14 @@ from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.validation.bands import band_errors
-from fowtio.validation.criteria import SMALL_MEAN, Check, mean_error
+from fowtio.validation.criteria import (
+    MOTIONS,
+    SMALL_MEAN,
+    Check,
+    design_range,
+    group_of,
+    mean_error,
+)
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,
@@ -40,6 +47,7 @@ from fowtio.validation.evaluation import (
     with_checks,
 )
 from fowtio.validation.explanation import differences
+from fowtio.validation.hydro_loads import in_recorded_motion, with_recorded_loads
 from fowtio.validation.reference.records import LIMIT, Constant, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.sample_statistics import (
@@ -105,6 +113,7 @@ from model.timeseries.transient import settled_mean
 
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
+_STRONG_MOTION = 0.1  # σ over the `design_range`: 0.6° of pitch, or 2 m of surge for a hub at 90 m
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
@@ -142,28 +151,37 @@ def validate_reference(
     ModelError, FormatError
         The load case is not in the study, a file cannot be read, or nothing in it can be compared.
     """
-    operating_points = on_grid_of_records(as_operating_points(model), reference)
-    with_standard_errors = replace(
-        operating_points, settings=replace(operating_points.settings, standard_errors=True)
-    )
-    (prediction,) = solve_cases(with_standard_errors, [operating_points.named_case(reference.case)])
-
-    # The reference holds the RAOs of a diffraction program, time series, or a frequency table.
     log.info(f"reading the reference of {reference.case}")
     files_or_series = reference.files if series is None else series
     sources = (
         [files_or_series] if isinstance(files_or_series, SeriesSource) else list(files_or_series)
     )
+    # The reference holds the RAOs of a diffraction program, a frequency table, or time series.
+    is_of_solver = len(sources) == 1 and is_solver_file(sources[0])
+    is_table = is_of_solver or _is_table(sources, reference)
+
+    operating_points = on_grid_of_records(as_operating_points(model), reference)
+    if sources and not is_table:
+        operating_points = with_recorded_loads(operating_points, reference, sources)
+    with_standard_errors = replace(
+        operating_points, settings=replace(operating_points.settings, standard_errors=True)
+    )
+    (prediction,) = solve_cases(with_standard_errors, [operating_points.named_case(reference.case)])
+
     validation: Validation
-    if len(sources) == 1 and is_solver_file(sources[0]):
+    if is_of_solver:
         heading = prediction.case.sea.heading
         raos = solver_columns(Path(str(sources[0])), operating_points.model, heading)
         validation = compare_table(prediction, reference, raos)
     else:
-        validation = _compare_sources(prediction, reference, sources, quadratic_drag)
+        if is_table:
+            validation = compare_table(prediction, reference, sources[0])
+        else:
+            records = reference_records(reference, prediction, sources)
+            validation = _compare_records(prediction, reference, records, quadratic_drag)
+            validation = in_recorded_motion(validation, prediction, records)
         findings = (*validation.findings, *wind_grid_findings(prediction))
         validation = replace(validation, findings=findings)
-
     alerts = concerning(loads_alerts(operating_points.model, [prediction]), [reference.case])
     if has_errors(alerts):
         reason = "the prediction has an error alert"
@@ -179,26 +197,17 @@ def validate_reference(
     )
 
 
-def _compare_sources(
-    prediction: LoadCaseResult,
-    reference: Reference,
-    sources: Sequence[SeriesSource],
-    quadratic_drag: bool | None,
-) -> Validation:
-    """Compare a load case with the time series of its seeds, or with one frequency table."""
+def _is_table(sources: Sequence[SeriesSource], reference: Reference) -> bool:
+    """Return whether a reference is a table of spectra or RAOs; raise ModelError for several."""
     first = sources[0] if sources else None
-    if (
-        first is None
-        or isinstance(first, TimeSeries)
-        or not is_frequency_table(first, reference.sheet)
-    ):
-        records = reference_records(reference, prediction, sources)
-        return _compare_records(prediction, reference, records, quadratic_drag)
-    if len(sources) > 1:
+    if first is None or isinstance(first, TimeSeries):
+        return False
+    is_table = is_frequency_table(first, reference.sheet)
+    if is_table and len(sources) > 1:
         raise ModelError(
             f"{reference.case}: give each table of spectra or RAOs its own row in REFERENCES"
         )
-    return compare_table(prediction, reference, first)
+    return is_table
 
 
 def _reconciled(comparison: Validation) -> Validation:
@@ -551,7 +560,18 @@ def _compare_means(
         "mean_error_rest": [channel.mean_error for channel in errors],
         "mean_interval": mean_error(recorded + width, recorded, std),
     }
-    return Validation(**_validation_fields(MEAN, prediction, reference, records, errors, figures))
+    means = Validation(**_validation_fields(MEAN, prediction, reference, records, errors, figures))
+
+    def unless_swinging(channel: ChannelComparison) -> ChannelComparison:
+        """Keep a motion that varies strongly from passing by its mean alone."""
+        strong = _STRONG_MOTION * design_range(channel.name, point.structure.hub_height)
+        if group_of(channel.name) != MOTIONS or not 0 < strong < channel.std_reference:
+            return channel
+        checks = tuple(replace(check, negligible=False) for check in channel.checks)
+        reason = "it varies strongly in the record, and only its mean is compared"
+        return replace(channel, checks=tuple(replace(c, obstacle=reason) for c in checks))
+
+    return replace(means, channels=tuple(map(unless_swinging, means.channels)))
 
 
 def _mean_errors(model: float, mean: float, std: float, model_std: float = NAN) -> ChannelErrors:

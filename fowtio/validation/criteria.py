@@ -22,6 +22,7 @@ RAO = "rao"
 PREDICTION = "prediction"
 REPLAY = "replay"
 DECAY = "decay"
+WAVEFORM = "waveform"  # σ of the difference between two time series, over σ of the reference
 SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme
 RESOLUTION = 1e-3  # of σ over the mean, and of the blade pitch [rad]
 SMALL_DIFFERENCE = 0.01  # of the range of a channel; a design margin is ten times as large
@@ -31,7 +32,8 @@ TOO_SHORT = "the records are too short to exclude twice the tolerance"
 WITHIN_UNCERTAINTY = "the excess over the tolerance may be chance in records of this length"
 MOTIONS, TOWER, MOORINGS = "platform motions", "tower", "moorings"
 ROTOR, CONTROLLER, HULL, OTHER = "rotor", "controller", "hull loads", "other channels"
-GROUPS = (MOTIONS, TOWER, MOORINGS, ROTOR, CONTROLLER, HULL, OTHER)
+WATER = "hydrodynamic loads"
+GROUPS = (MOTIONS, TOWER, MOORINGS, ROTOR, CONTROLLER, HULL, WATER, OTHER)
 _GROUP_AT = {
     **dict.fromkeys((Location.PLATFORM, Location.AIR_GAP), MOTIONS),
     **dict.fromkeys((Location.TOWER_BASE, Location.TOWER_SECTION, Location.TOWER_TOP), TOWER),
@@ -40,6 +42,7 @@ _GROUP_AT = {
     **dict.fromkeys((Location.ROTOR, Location.BLADE_ROOT, Location.BLADE_TIP), ROTOR),
     Location.DRIVETRAIN: CONTROLLER,
     Location.MEMBER: HULL,
+    Location.HYDRODYNAMICS: WATER,
 }
 _BEARING_MOMENTS = ("YawBrMxp", "YawBrMyp", "YawBrMzp")
 _EXACT = SamplingError()
@@ -294,12 +297,17 @@ def small_difference(
     designed. Lengths are relative to the hub height [m], so they hold at model scale too. `mean`
     and `std` hold magnitudes by channel, in SI units.
     """
-    design_range = {
-        **dict.fromkeys(("PtfmSurge", "PtfmSway"), hub_height / 4),
-        "PtfmHeave": hub_height / 10,
-        **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 0.1),  # rad
-    }
     # As at the tower base, the largest of the three moments sizes the yaw bearing.
     of_section = [n for n in _BEARING_MOMENTS if n in std] if name in _BEARING_MOMENTS else [name]
     extreme = max(main_component(n, mean) + EXTREME * main_component(n, std) for n in of_section)
-    return SMALL_DIFFERENCE * max(extreme, design_range.get(name, 0.0))
+    return SMALL_DIFFERENCE * max(extreme, design_range(name, hub_height))
+
+
+def design_range(name: str, hub_height: float) -> float:
+    """Return the motion [m, rad] for which floaters are designed; zero for other channels."""
+    ranges = {
+        **dict.fromkeys(("PtfmSurge", "PtfmSway"), hub_height / 4),
+        "PtfmHeave": hub_height / 10,
+        **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 0.1),
+    }
+    return ranges.get(name, 0.0)

@@ -8,12 +8,15 @@ from textwrap import shorten
 import numpy as np
 
 from fowtio.alerts import PASS
+from fowtio.analysis.load_case import LoadCase, point_label
 from fowtio.analysis.load_case_points import OperatingPoints, steady_case
+from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import NOTE, ChannelFinding
 from fowtio.formats.series.record import read_record
 from fowtio.progress import log
+from fowtio.study.building.source import source_of
 from fowtio.study.references import DecayReference
 from fowtio.validation.criteria import DECAY, Check
 from fowtio.validation.results import Case, as_flag, verdict_of
@@ -21,6 +24,7 @@ from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
 from model.timeseries.sampling import SamplingError
+from model.turbine.aero.aerodynamics import Parked
 
 AMPLITUDES = 6  # at which the model is evaluated
 DOF_OF = {channel: dof for dof, (channel, _) in MOTION_CHANNELS.items()}
@@ -58,6 +62,7 @@ class DecayComparison:
     unit: str
     file: str
     description: str = internal()
+    case: LoadCase = internal()
     wind_speed: float = quantity("m/s")
     time: np.ndarray = internal()
     motion: np.ndarray = internal()
@@ -141,7 +146,8 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         The model has no such mode, the file no such channel, or nothing decays.
     """
     log.info(f"decay of {reference.channel}")
-    point = model.point_of(steady_case(reference.wind_speed))
+    case = decay_case(reference, model.model)
+    point = model.point_of(case)
     # Find the mode by the name of its channel. MOTION_CHANNELS has (channel, unit) for each DOF.
     dofs = {MOTION_CHANNELS[n][0].lower(): n for n in point.modes.names if n in MOTION_CHANNELS}
     dof = dofs.get(reference.channel.lower())
@@ -180,6 +186,7 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         unit=unit,
         file=str(reference.file),
         description=series.description,
+        case=case,
         wind_speed=reference.wind_speed,
         time=series.time,
         motion=motion,
@@ -201,6 +208,27 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         reference=reference,
         findings=(*series.findings, *_other_decays(fit, channel)),
     )
+
+
+def decay_case(reference: DecayReference, model: Model) -> LoadCase:
+    """Return the still water, the steady wind and the state of the rotor of a decay test."""
+    case = steady_case(reference.wind_speed)
+    if not reference.wind_speed:
+        return case
+    case = replace(case, wind_heading=reference.wind_heading, shear=reference.shear)
+    deck = source.deck if (source := source_of(model)) else None
+    if reference.turbine in ("parked", "idling"):
+        parked = Parked(
+            yaw_error=reference.yaw_error,
+            blade_pitch=reference.blade_pitch,
+            azimuth=reference.azimuth,
+            idling=reference.turbine == "idling",
+        )
+    elif reference.turbine is None and deck is not None and deck.condition.is_stopped:
+        parked = deck.condition.parked(reference.yaw_error)
+    else:
+        return replace(case, yaw_error=reference.yaw_error)
+    return replace(case, name=point_label(reference.wind_speed, parked), parked=parked)
 
 
 def channel_decay(point: OperatingPoint, channel: str, amplitude: np.ndarray) -> ModelDecay:

@@ -11,7 +11,7 @@ from fowtio.alerts import FAIL, INCONCLUSIVE, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import number
 from fowtio.validation.bands import PHASE
-from fowtio.validation.criteria import NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check
+from fowtio.validation.criteria import NOT_EVALUATED, PREDICTION, RAO, REPLAY, WAVEFORM, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.results import ChannelComparison, Validation
 
@@ -48,7 +48,7 @@ def difference_text(comparison: Compared, check: Check) -> str:
     relative = relative_difference(comparison, check)
     if not isfinite(relative) and check.stage == RAO:
         return f"{subject} is zero in the reference"
-    if check.stage == RAO:
+    if check.stage == RAO or check.quantity == WAVEFORM:
         return f"{subject} differs by {amount(check, relative)}"
 
     model, reference, si_unit = _values(comparison, check)

@@ -233,14 +233,10 @@ def _replayed(c: ChannelComparison) -> Iterator[_Error]:
         of_mean = SamplingError(c.mean_interval_in_records)
         of_std = SamplingError(c.interval_in_records, "lognormal")
         of_del = SamplingError(c.equivalent_interval_in_records, "lognormal")
-    else:  # the replay is calculated from the spectra of the records
+    else:  # the replay is the linear response to the recorded waves
         of_mean = SamplingError(c.mean_interval)
-        # Its gap to the linear model driven by the time series shows the error of these spectra.
-        spectral_error = abs(c.std_error - c.std_error_same_waves)
-        of_std = SamplingError(np.fmin(spectral_error, c.interval) + c.start_interval)
-        of_del = SamplingError(
-            c.equivalent_interval_in_records, "chi", c.step_bias, c.start_interval
-        )
+        of_std = SamplingError(c.start_interval)
+        of_del = SamplingError(c.equivalent_interval_in_records, "chi", 0.0, c.start_interval)
     yield _Error("mean", c.mean_error, of_mean)
     for quantity, error, sampling, ringing in (
         ("std", c.std_error, of_std, c.ringing_excess),

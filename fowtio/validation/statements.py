@@ -24,6 +24,7 @@ from fowtio.validation.differences import (
 )
 from fowtio.validation.explanation import where_it_fails
 from fowtio.validation.groups import group_summary
+from fowtio.validation.hydro_loads import load_causes
 from fowtio.validation.overview import STAGE_NAMES
 from fowtio.validation.reference.records import LIMIT
 from fowtio.validation.results import MEAN, REGULAR, SPECTRA, TABLE, Validation, verdict_of
@@ -167,6 +168,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
         parts.append(f"The records have {first_few(lacking)}, which the model lacks.")
     validating = [c for c in study.comparisons if c.evidence.use == VALIDATION]
+    parts += load_causes(validating)
     parts += where_it_fails(validating)
     mismatches = (f for case in cases for f in case.findings if f.severity == MISMATCH)
     if subjects := dict.fromkeys(finding.subject for finding in mismatches):

@@ -20,7 +20,7 @@ from fowtio.alerts import (
     concerning,
     require_plausible,
 )
-from fowtio.analysis.load_case_points import OperatingPoints, assemble_model, steady_case
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.parallel import workers
@@ -31,7 +31,7 @@ from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Ref
 from fowtio.study.study_file import Study, load
 from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.causes.search import with_causes
-from fowtio.validation.decay import DecayComparison, compare_decay
+from fowtio.validation.decay import DecayComparison, compare_decay, decay_case
 from fowtio.validation.differences import Compared
 from fowtio.validation.groups import GroupVerdict, case_line, group_verdicts
 from fowtio.validation.inference.study import InferredCase, infer_study
@@ -310,7 +310,7 @@ def _assembled(
     used = {reference.case for reference in study.references}
     # Without other references, the report describes the model at the first decay test.
     cases = [case for case in model.source.load_cases if case.name in used]
-    for case in cases or [steady_case(decay.wind_speed) for decay in study.decays[:1]]:
+    for case in cases or [decay_case(decay, model) for decay in study.decays[:1]]:
         try:
             operating_points = operating_points.with_cases([*operating_points.cases, case])
         except FowtioError as error:

@@ -548,6 +548,10 @@ class ForceChannels:
         Takes the indices of some channels and frequencies [rad/s], and returns what these channels
         add (..., chosen channels, dofs + headings, frequencies): per unit of the motions, then per
         metre of the waves, if any act.
+    incoherent : callable or None
+        For channels with a `dynamic` part that contain an incoherent force itself. It takes their
+        output matrix (..., frequencies, chosen channels, all dofs) and their indices, and returns
+        what that force adds to their spectra (..., frequencies, chosen channels).
     added : bool
         Whether `mean` and `position` add to those of the channels, instead of replacing them.
     """
@@ -558,6 +562,7 @@ class ForceChannels:
     position: np.ndarray
     nonlinearity: np.ndarray
     dynamic: Callable[[np.ndarray, np.ndarray], np.ndarray] | None = None
+    incoherent: Callable[[np.ndarray, np.ndarray], np.ndarray | float] | None = None
     added: bool = False
 
     def among(self, names: Sequence[str]) -> tuple[np.ndarray, np.ndarray]:

@@ -72,8 +72,8 @@ class Iterate:
         known = self.coefficients is not None
         terms = self.linearised.terms(self.coefficients) if known else LinearTerms()
         terms = with_static_stiffness(terms, self.force, self.position)
-        terms = terms.checked(self.force.name, **self.sizes)
-        self.terms = terms.reindexed(self.force.dofs, self.retained)
+        self.own_terms = terms.checked(self.force.name, **self.sizes)  # with locked DOFs too
+        self.terms = self.own_terms.reindexed(self.force.dofs, self.retained)
 
     def propose(self, motion: Motion) -> Any:
         """Return the coefficients that follow from a motion."""

@@ -6,7 +6,7 @@ Theory: docs/theory/theory.md#equation-of-motion
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
@@ -49,6 +49,8 @@ class Solution:
         `LinearisedForce.result` of each iterated force, by name.
     constant, linearised : LinearTerms
         Left-hand sides of the linear forces on all DOFs, and of the iterated ones on `retained`.
+    terms : dict of str to LinearTerms, or None
+        The converged terms of the forces that were to be `reported`, each on its own DOFs.
     """
 
     dofs: Dofs
@@ -62,6 +64,7 @@ class Solution:
     constant: LinearTerms
     linearised: LinearTerms
     retained: Dofs
+    terms: dict[str, LinearTerms] | None = None
 
     __repr__ = brief_repr
 
@@ -84,6 +87,12 @@ class Solution:
             incoherent=np.zeros_like(self.incoherent),
             incoherent_force=np.zeros_like(self.incoherent_force),
         )
+
+    @property
+    def has_incoherent_part(self) -> bool:
+        """Whether a motion, or a reported force on a locked DOF, is incoherent with the inputs."""
+        spectra = (terms.residual_psd for terms in (self.terms or {}).values())
+        return bool(np.any(self.incoherent)) or any(psd is not None for psd in spectra)
 
     @property
     def converged(self) -> np.ndarray:
@@ -165,6 +174,7 @@ def solve(
     *,
     dofs: Dofs | None = None,
     position: np.ndarray | None = None,
+    reported: Collection[str] = (),
 ) -> Solution:
     """Solve Z(ω) X = F with every force linearised for the response that results.
 
@@ -181,6 +191,8 @@ def solve(
     position : (dofs,) array, optional
         The static equilibrium of the forces, if it is known. Forces that are stacked over designs
         need the positions (designs, dofs).
+    reported : collection of str
+        The names of the forces whose `terms` the solution keeps.
 
     Returns
     -------
@@ -205,7 +217,8 @@ def solve(
     chunk_count = 1 if len(start) > 1 else min(count, math.ceil(count * len(cases.omega) / CHUNK))
     chunks = np.array_split(np.arange(count), chunk_count)
     parts = [
-        _solve_chunk(forces, dofs, start, cases.take(chunk), settings, inputs) for chunk in chunks
+        _solve_chunk(forces, dofs, start, cases.take(chunk), settings, inputs, reported)
+        for chunk in chunks
     ]
     solution = Solution(
         dofs=dofs, excitation=cases, **batch.concatenate(parts, [len(c) for c in chunks])
@@ -221,6 +234,7 @@ def _solve_chunk(
     excitation: Excitation,
     settings: Settings,
     inputs: int,
+    reported: Collection[str],
 ) -> dict[str, Any]:
     """Solve a few load cases together, and return the fields of `Solution` that depend on them.
 
@@ -259,7 +273,16 @@ def _solve_chunk(
         # The converged forces are those that `reduced` has assembled, plus `terms`.
         equations.hold(reduced.assembled_terms)
         motion = equations.solve(terms)
+    by_name = {item.force.name: item for item in iterates}
+
+    def terms_of(force: Force) -> LinearTerms:
+        if force.name in by_name:
+            return by_name[force.name].own_terms
+        ((_, own),), _, _ = linearised([force], dofs, position, excitation)
+        return own
+
     return solution_fields(equations, motion, iterates) | {
+        "terms": {f.name: terms_of(f) for f in forces if f.name in reported} or None,
         "offset": equations.mean_position(terms) - start,
         "convergence": convergence,
         "linearised": left_hand_side(equations.assembled_terms) + left_hand_side(terms),

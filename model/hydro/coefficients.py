@@ -244,6 +244,31 @@ def with_members(hydro: HydroCoefficients, members: InertiaElements) -> HydroCoe
     )
 
 
+def without_members(hydro: HydroCoefficients) -> HydroCoefficients:
+    """Return the coefficients of the potential-flow body alone; this undoes `with_members`."""
+    if (members := hydro.members) is None:
+        return hydro
+    assert hydro.volume is not None
+    assert hydro.centre_of_buoyancy is not None
+    volume = hydro.volume - members.volume
+    moment = hydro.volume * hydro.centre_of_buoyancy - members.volume * members.centre
+
+    def less(matrix: NDArray | None, of_members: NDArray) -> NDArray | None:
+        return None if matrix is None else matrix - of_members
+
+    mass = added_mass_of(members)
+    return replace(
+        hydro,
+        members=None,
+        volume=volume,
+        centre_of_buoyancy=moment / volume if volume > 0 else np.zeros(3),
+        added_mass=hydro.added_mass - mass,
+        added_mass_zero=less(hydro.added_mass_zero, mass),
+        added_mass_infinite=less(hydro.added_mass_infinite, mass),
+        hydrostatic_stiffness=less(hydro.hydrostatic_stiffness, members.stiffness),
+    )
+
+
 def of_members(
     members: InertiaElements, *, density: float, gravity: float, depth: float
 ) -> HydroCoefficients:

@@ -469,6 +469,7 @@ class DynamicChannels:
         selected = outputs.select([outputs.names[k] for k in self.index])
         self._output_matrix = np.ascontiguousarray(channel_output_matrix(selected, response))
         self._response = response
+        self._selected = selected
 
     def motion_transfer(self) -> np.ndarray:
         """Return the part (..., channels, inputs, frequencies) of the transfer due to motion."""
@@ -476,9 +477,16 @@ class DynamicChannels:
         return np.moveaxis(self._output_matrix @ motion, -3, -1)
 
     def incoherent(self) -> np.ndarray:
-        """Return the spectra (..., frequencies, channels) due to the incoherent motion."""
-        product = self._output_matrix @ self._response.incoherent
-        return np.einsum("...ci,...ci->...c", as_real(product), as_real(self._output_matrix))
+        """Return the spectra (..., frequencies, channels) due to incoherent motions and forces."""
+        matrix = self._output_matrix
+        product = matrix @ self._response.incoherent
+        spectra = np.einsum("...ci,...ci->...c", as_real(product), as_real(matrix))
+        for force in self._selected.force_channels(self._response):
+            channels, rows = force.among(self._selected.names)
+            if force.incoherent is not None and len(channels):
+                total = spectra[..., channels] + force.incoherent(matrix[..., channels, :], rows)
+                spectra[..., channels] = np.maximum(total, 0.0)  # the parts can cancel
+        return spectra
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
@@ -550,7 +558,7 @@ def _incoherent_spectra(
     spectra = response.incoherent
     omega = response.excitation.omega[:, None]
     psd = np.zeros((*spectra.shape[:-2], len(outputs.names)))
-    if not np.any(spectra):
+    if not response.has_incoherent_part:
         return psd
     # `dynamic` handles the channels that are not such polynomials in ω, which may be all.
     if dynamic.all:

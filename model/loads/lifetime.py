@@ -58,7 +58,7 @@ def _moments(outputs: LinearOutputs, response: Response, spectra: np.ndarray) ->
     squared_gain = (transfer.real**2 + transfer.imag**2).reshape(*transfer.shape[:-2], -1)
     weighted = spectra[..., None, :, :] * _moment_weights(response.excitation.omega)[:, None]
     moments = squared_gain @ weighted.reshape(*weighted.shape[:-2], -1).mT
-    if np.any(response.incoherent):
+    if response.has_incoherent_part:
         moments += _incoherent_moments(outputs, response).mT
     return moments
 

@@ -34,6 +34,8 @@ class ExtraOutputs:
     all_components : bool
         The forces of yaw bearing and blade root, the deflections of the blade tip, and the
         accelerations of the platform.
+    hydro_loads : bool
+        The loads of the water on the hull; see `HydroLoads`.
     modal_tower_loads : bool
         Tower-base loads of the modal stiffness alone.
     air_gap_points : tuple of (x, y, z)
@@ -43,6 +45,7 @@ class ExtraOutputs:
     tower_sections: tuple[float, ...] = ()
     tower_moments: tuple[float, ...] = ()
     all_components: bool = False
+    hydro_loads: bool = False
     modal_tower_loads: bool = False
     anchor_tensions: bool = True
     air_gap_points: tuple[tuple[float, float, float], ...] = ()

@@ -80,6 +80,8 @@ class System:
         How the modes of the hull move the turbine; None for a rigid hull.
     time_scale : float
         Froude factor on the times of a basin model; 1 at full scale.
+    reports_water : bool
+        Whether a response keeps the terms of drag and second-order waves, for `HydroLoads`.
     """
 
     dofs: tuple[str, ...]
@@ -105,6 +107,7 @@ class System:
     hull: HullLoads | None = None
     tower_base: TowerBase | None = None
     time_scale: float = 1.0
+    reports_water: bool = False
 
     __repr__ = brief_repr
 

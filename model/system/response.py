@@ -5,7 +5,7 @@ Theory: docs/theory/theory.md#equation-of-motion
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 import numpy as np
@@ -116,6 +116,13 @@ def system_forces(
     return forces
 
 
+def water_forces(forces: Iterable[Force]) -> list[str]:
+    """Return the names of the forces of drag and second-order waves among the `system_forces`."""
+    kinds = (MorisonDrag, MeanDrag, ThirdOrderDrag, DriftDamping, SplashZoneDrag, SecondOrderWaves)
+    # The drag of a user's further body acts on other DOFs, and is no load on the hull.
+    return [f.name for f in forces if isinstance(f, kinds) and f.dofs == PLATFORM.dofs]
+
+
 def _is_held_down(mean: MeanPosition, system: System) -> bool:
     """Whether the lines are stiffer in heave than the waterplane, and so carry the wave loads."""
     lines, waterplane = mean.mooring, system.hydro.hydrostatic_stiffness
@@ -206,5 +213,8 @@ def solve(
     if excitation.mean_force is not None:
         check_restrained(system, mean.stiffness, excitation.mean_force)
     forces = system_forces(system, mean, drag, resolved_lines=settings.resolved_lines)
-    solution = solver.solve(forces, excitation, settings, dofs=system.dofs, position=mean.offset)
+    reported = water_forces(forces) if system.reports_water else ()
+    solution = solver.solve(
+        forces, excitation, settings, dofs=system.dofs, position=mean.offset, reported=reported
+    )
     return Response(**vars(solution))

@@ -102,6 +102,7 @@ def state_space(
         raise ModelError(f"headings is {headings!r}, expected a list of finite angles")
 
     model = model if isinstance(model, Model) else build(model)
+    model = model.with_hydro_loads(False)  # the state space has no such outputs
     case = _load_case(model, case)
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
         case = replace(case, turbulence=None)

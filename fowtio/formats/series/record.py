@@ -212,6 +212,11 @@ def series_files(path: Path) -> list[Path]:
     )
 
 
+def channel_names(source: SeriesSource, recording: RecordSetup) -> tuple[str, ...]:
+    """Return the names of the channels in a time series; raise FormatError."""
+    return _read(source, recording).names
+
+
 def _read(source: SeriesSource, recording: RecordSetup) -> TimeSeries:
     """Read a time series with the sheet, time column and time unit that the setup names."""
     from fowtio.formats.series.read import read_timeseries  # studies load without pandas and xarray

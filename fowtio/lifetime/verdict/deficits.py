@@ -198,9 +198,9 @@ DEFICITS = (
     Deficit(
         name="large motions",
         codes=("large_motion",),
-        in_extreme=_follows_motion,
-        in_damage=_is_line,
-        size="The dynamic part of a motion can be three times as large.",
+        in_extreme=_always,
+        in_damage=_always,
+        size="The dynamic part of a motion can be three times as large, and that of a load twice.",
         extreme_factor=3.0,
         is_simulated=True,
     ),

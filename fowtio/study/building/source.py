@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
+import numpy as np
 from numpy.typing import NDArray
 
 from fowtio.alerts import Alert
@@ -89,6 +90,12 @@ class Source:
         hydrodyn = self.hydrodyn if self.study.parts.stiffness is None else None
         stiffness = hydrodyn.ballast_stiffness if hydrodyn else None
         return 0.0 if stiffness is None else stiffness
+
+    @property
+    def body_points(self) -> list[NDArray]:
+        """The reference points (3,) of HydroDyn's potential-flow bodies, or else the origin [m]."""
+        bodies = self.hydrodyn.bodies if self.hydrodyn else ()
+        return [np.asarray(body.position, float) for body in bodies] or [np.zeros(3)]
 
     def stated_body(self, part: str) -> RigidBody | None:
         """Return platform or nacelle as ElastoDyn states it, if the model adds masses to it."""

@@ -11,7 +11,7 @@ from scipy.signal import periodogram
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.load_case_points import OperatingPoints, steady_case
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.series.record import MEAN_REMOVED, PLATFORM
@@ -51,7 +51,7 @@ class DecayObservation:
     @property
     def case(self) -> LoadCase:
         """Still water in the wind of the test."""
-        return steady_case(self.decay.wind_speed)
+        return self.decay.case
 
     @property
     def channels(self) -> list[str]:

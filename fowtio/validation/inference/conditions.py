@@ -17,6 +17,7 @@ TURBSIM_SUMMARY, TURBSIM_INPUT, WIND_FIELD = "TurbSim summary", "TurbSim input",
 # The origins of the turbulence, from the best evidence to the worst
 TURBULENCE_ORIGINS = (TURBSIM_SUMMARY, TURBSIM_INPUT, WIND_FIELD, INPUT_FILES, CHANNELS)
 
+_COUPLED = ({"PtfmSurge", "PtfmPitch", "TTDspFA"}, {"PtfmSway", "PtfmRoll", "TTDspSS"})
 _ANGLE = 0.03  # rad; closer directions are one condition
 _ROUNDING = 0.01  # relative difference of quantities that do not scatter
 _NOMINAL_ROUNDING = 0.002  # relative difference of the wind speeds that input files state
@@ -144,7 +145,9 @@ class RecordConditions:
     switches : mapping or None
         The modules and degrees of freedom of the run, if its input files tell them.
     released : str
-        The channel of a free decay; empty for other records.
+        The channel that would be that of a free decay in calm air; see `decays`.
+    displaced : tuple of str
+        The motions that begin far from both zero and their means, the furthest first.
     discard, duration : float
         The initial transient, and the length of the record with it [s].
     origins : mapping
@@ -166,12 +169,32 @@ class RecordConditions:
     wind_height: float | None = None
     switches: Mapping[str, int | bool] | None = None
     released: str = ""
+    displaced: tuple[str, ...] = ()
     discard: float
     duration: float
     origins: Mapping[str, str] = field(default_factory=dict)
     remarks: tuple[str, ...] = ()
     excitation: str
     response: str
+
+    @property
+    def decays(self) -> tuple[str, ...]:
+        """The channels that decay freely; empty unless the water is still and any wind steady.
+
+        In wind, a floater that starts at zero only drifts to its mean position. A decay there must
+        begin with a displacement.
+        """
+        is_still = self.sea is not None and self.sea.kind == STILL
+        has_current = self.current is not None and not self.current.still
+        if not is_still or has_current or self.wind is None or self.wind.std:
+            return ()
+        first = self.displaced[:1] if self.wind.speed else (self.released,) * bool(self.released)
+        decays = list(first)
+        for name in self.displaced if first else ():
+            # A motion that is coupled with a released one shows the mode of that one.
+            if not any(name in plane and plane & {*decays} for plane in _COUPLED):
+                decays.append(name)
+        return tuple(dict.fromkeys(decays))
 
     def is_like(self, other: RecordConditions) -> bool:
         """Whether both have random waves or wind that differ only by their sampling scatter."""

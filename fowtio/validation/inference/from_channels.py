@@ -20,7 +20,6 @@ from fowtio.validation.inference.conditions import (
     CHANNELS,
     IRREGULAR,
     REGULAR,
-    STILL,
     WHITE_NOISE,
     RecordConditions,
     SeaOfRecord,
@@ -52,6 +51,7 @@ _USUAL_RELEASE = {  # m and rad
     **dict.fromkeys(("TTDspFA", "TTDspSS"), 0.3),
 }
 _SMALLEST_RELEASE = 0.05  # of the usual one
+_CLEAR_RELEASE = 0.9  # the same in wind, or beside another release
 
 Channels = Mapping[str, np.ndarray]
 
@@ -101,7 +101,8 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
         wind=wind,
         parked=_infer_parked(settled, record.step, wind, model, origins),
         nacelle_yaw=_whole_degrees(settled["NacYaw"].mean()) if "NacYaw" in settled else None,
-        released=released if sea is not None and sea.kind == STILL else "",
+        released=released,
+        displaced=_displaced(record.values, model),
         discard=float(discard),
         duration=float(end - start),
         origins=origins,
@@ -255,15 +256,34 @@ def _infer_parked(
     return parked
 
 
+def _usual_releases(channels: Channels, model: Model) -> dict[str, float]:
+    """Return the usual size of a release [m, rad] in each recorded motion.
+
+    It makes different motions comparable. Lengths go with the square of Froude's time scale.
+    """
+    return {
+        name: usual * model.time_scale**2 if TELLING_CHANNELS[name] == "m" else usual
+        for name, usual in _USUAL_RELEASE.items()
+        if name in channels
+    }
+
+
+def _displaced(channels: Channels, model: Model) -> tuple[str, ...]:
+    """Return the motions that begin far from both zero and their means, the furthest first."""
+    distances = {
+        name: min(abs(channels[name][0]), abs(channels[name][0] - channels[name].mean())) / usual
+        for name, usual in _usual_releases(channels, model).items()
+    }
+    far = (name for name, distance in distances.items() if distance >= _CLEAR_RELEASE)
+    return tuple(sorted(far, key=lambda name: -distances[name]))
+
+
 def _released(channels: Channels, model: Model) -> str:
     """Return the channel that was released in a free decay; empty if the record is no decay."""
-    # The deviation from the mean is divided by the usual size of a release in that channel, so that
-    # channels can be compared. By Froude scaling, lengths go with the square of the time scale.
-    deviations = {}
-    for name, usual in _USUAL_RELEASE.items():
-        if name in channels:
-            size = usual * model.time_scale**2 if TELLING_CHANNELS[name] == "m" else usual
-            deviations[name] = np.abs(channels[name] - channels[name].mean()) / size
+    deviations = {
+        name: np.abs(channels[name] - channels[name].mean()) / usual
+        for name, usual in _usual_releases(channels, model).items()
+    }
     if not deviations:
         return ""
 

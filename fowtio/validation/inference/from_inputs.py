@@ -23,7 +23,6 @@ from fowtio.validation.inference.conditions import (
     INPUT_FILES,
     IRREGULAR,
     REGULAR,
-    STILL,
     WHITE_NOISE,
     WIND_FIELD,
     RecordConditions,
@@ -75,9 +74,6 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
     )
     probe = water.input.number("WaveElevxi", 0.0), water.input.number("WaveElevyi", 0.0)
     conditions = replace(conditions, probe=probe)
-    # `released` names the channel of a free decay, and is cleared if the record cannot be one.
-    if water.current and not water.current.still:
-        conditions = replace(conditions, released="")  # the floater drifts to its mean position
     if water.sea is None:  # the waves came from a routine, or from a file that is missing
         return conditions
 
@@ -92,8 +88,7 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
         if has_one_heading and is_evident:
             _require_same_heading(recorded, sea, water.input.path)
 
-    released = conditions.released if sea.kind == STILL else ""
-    conditions = replace(conditions, sea=sea, released=released)
+    conditions = replace(conditions, sea=sea)
     return _mark_from_inputs(conditions, "waves", "wave heading", "wave spreading")
 
 
@@ -198,9 +193,7 @@ def _with_hub_wind(
         spacing=hub.grid.mean_spacing if hub.grid else None,
     )
     origins = {**conditions.origins, "turbulence": WIND_FIELD if field else INPUT_FILES}
-    # `released` names the channel of a free decay. A record in wind does not count as one.
-    released = "" if wind.speed else conditions.released
-    conditions = replace(conditions, wind=wind, released=released, origins=origins)
+    conditions = replace(conditions, wind=wind, origins=origins)
     return _mark_from_inputs(conditions, "wind", "wind direction", "wind shear")
 
 

@@ -85,8 +85,8 @@ class InferredCase:
     @property
     def kind(self) -> str:
         """What was recognised, such as "white noise" or "decay of PtfmHeave"."""
-        released = self.records[0].released
-        return f"decay of {released}" if released else _SEA_NAMES[self.sea.kind]
+        decays = self.records[0].decays
+        return f"decay of {' and '.join(decays)}" if decays else _SEA_NAMES[self.sea.kind]
 
     @property
     def turbulence(self) -> str | float | None:
@@ -113,7 +113,7 @@ class InferredCase:
             without_effect += ["wind direction", "wind shear", "yaw error", "rotor state"]
         if not self.wind.std:
             without_effect.append("turbulence")
-        if self.records[0].parked is None or self.records[0].released:
+        if self.records[0].parked is None or (self.records[0].decays and not self.wind.speed):
             without_effect.append("blade pitch")
         of_wind = _with_best_wind(self.records)[0].origins
         known = {**self.records[0].origins, **{n: of_wind[n] for n in _OF_WIND if n in of_wind}}
@@ -313,9 +313,8 @@ def _case(records: Sequence[RecordConditions]) -> InferredCase:
     )
 
     parked = records[0].parked
-    # `released` is the displaced channel of a free decay, such as PtfmHeave.
-    if records[0].released:
-        name = f"decay {definition(records[0].released).label}"
+    if records[0].decays:
+        name = f"decay {definition(records[0].decays[0]).label}"
     elif wind.speed:
         state = "operating" if parked is None else "idling" if parked.idling else "parked"
         name = f"{state} {wind.speed:.0f}" if wind.std else f"{state} {wind.speed:.3g} steady"
@@ -346,9 +345,9 @@ def _rounded(value: float | np.floating) -> float:
 
 def _study_values(cases: Sequence[InferredCase], folder: Path, tolerance: float) -> dict[str, Any]:
     """Return the load cases and references of a study in `folder`, by their keys."""
-    # A record with a `released` channel is a free decay. A sea with a `band` is white noise.
-    stationary = [case for case in cases if not case.records[0].released]
-    decays = [case.records[0] for case in cases if case.records[0].released]
+    stationary = [case for case in cases if not case.records[0].decays]
+    decays = [row for case in cases for row in _decay_rows(case, folder)]
+    # A sea with a `band` is white noise.
     band = next((case.sea.band for case in stationary if case.sea.band), None)
     rows = [_sea_columns(case, band, folder) | _wind_columns(case) for case in stationary]
     values: dict[str, Any] = {"cases": rows}
@@ -357,11 +356,17 @@ def _study_values(cases: Sequence[InferredCase], folder: Path, tolerance: float)
     if stationary:
         values["references"] = [_reference_row(case, folder, tolerance) for case in stationary]
     if decays:
-        values["decays"] = [
-            {"channel": decay.released, "file": relative_path(decay.file, folder)}
-            for decay in decays
-        ]
+        values["decays"] = decays
     return values
+
+
+def _decay_rows(case: InferredCase, folder: Path) -> list[dict[str, Any]]:
+    """Return a row of DECAY TESTS for each motion that decays, with paths from `folder`."""
+    record = case.records[0]
+    wind = _wind_columns(case) if case.wind.speed else {}
+    wind.pop("turbulence", None)
+    file = relative_path(record.file, folder)
+    return [{"channel": channel, "file": file, **wind} for channel in record.decays]
 
 
 def _study_text(original: Study, values: dict[str, Any], folder: Path) -> str:

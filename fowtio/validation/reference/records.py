@@ -35,7 +35,7 @@ from fowtio.formats.series.record import (
 )
 from fowtio.study.references import Reference
 from fowtio.validation.reference.missing_parts import Lack, lacking_parts
-from model.catalogue import si_units
+from model.catalogue import Location, definition, si_units
 from model.environment.sea import SeaState
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.mooring.system import tension_names
@@ -274,7 +274,7 @@ def records_of(
         unmatched=tuple(
             dict.fromkeys(n for r in realisations for n in r.names_in_file if n not in used_columns)
         ),
-        missing=tuple(n for n in units if n not in data),
+        missing=tuple(n for n in units if n not in data and not _is_hydro_load(n)),
         at_rest=tuple(
             Constant(n, float(np.mean([y[start:].mean() for y in data[n]])), s, datum.get(n, 0.0))
             for n, s in std.items()
@@ -460,10 +460,14 @@ def _moving(
     """Return the channels whose σ is not negligible, as that of sway is in head waves.
 
     The σ of a rotor channel is compared with its mean, and any other with the largest σ of the same
-    unit. `data` holds, by channel, the time series of each record.
+    unit. The hydrodynamic loads are far larger than all other loads, and so count apart. `data`
+    holds, by channel, the time series of each record.
     """
-    size: dict[str, float] = {}  # by unit, and by name for the channels of the rotor
-    for name, value in std.items():
-        size[units[name]] = max(size.get(units[name], 0.0), value)
+    kinds = {name: (units[name], _is_hydro_load(name)) for name in std}
+    size = {name: max(std[n] for n in std if kinds[n] == kinds[name]) for name in std}
     size |= {name: abs(float(np.mean(data[name][0]))) for name in ROTOR_CHANNELS if name in data}
-    return [n for n, s in std.items() if s > AT_REST * size.get(n, size[units[n]])]
+    return [name for name in std if std[name] > AT_REST * size[name]]
+
+
+def _is_hydro_load(name: str) -> bool:
+    return definition(name).location is Location.HYDRODYNAMICS

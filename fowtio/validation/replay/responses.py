@@ -26,7 +26,8 @@ from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
 from model.hydro.convolution import convolved_radiation
 from model.loads.fatigue import stress_moments
-from model.loads.statistics import Statistics, moment_statistics, with_periodic, with_range_factor
+from model.loads.periodic import Harmonics
+from model.loads.statistics import moment_statistics, with_periodic
 from model.loads.synthesis import range_factor
 from model.timeseries.estimation import Estimate, estimate
 from model.timeseries.reconstruct import driven_by
@@ -98,8 +99,8 @@ class Replay:
 
     Attributes
     ----------
-    statistics : Statistics or SampleStatistics
-        From spectra, or from simulated time series.
+    statistics : SampleStatistics
+        Over the same part of the records as those of the reference.
     from_reference : tuple of str
         Everything that the replay takes from the reference.
     statistics_by_record : tuple of SampleStatistics
@@ -129,7 +130,7 @@ class Replay:
         Whether the wind field of the records would make the replay follow them more closely.
     """
 
-    statistics: Statistics | SampleStatistics
+    statistics: SampleStatistics
     from_reference: tuple[str, ...]
     statistics_by_record: tuple[SampleStatistics, ...] = ()
     random_fraction: np.ndarray | None = None
@@ -155,15 +156,6 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     # The RAOs are (frequencies, channels). "Smoothed" ones have passed through the same window as
     # the spectral estimate of the records.
     smoothed, unsmoothed, incoherent_rao = _rao(model)
-    frequency = reference.frequency
-
-    # The response spectrum is RAO² times the recorded wave spectrum.
-    wave_spectrum = _whole_wave_spectrum(records, model.segment)
-    usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
-    spectrum = np.where(usable[:, None], smoothed, 0.0) ** 2 * wave_spectrum[:, None]
-    # The RAOs include the incoherent response only where the waves have energy; this is the rest.
-    outside_variance = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
-
     # The transfer functions turn each wave record into time series (samples, channels).
     to_wave = model.to_wave[model.main_heading]
     series = [_driven(w, to_wave, model, records) for w in records.waves]
@@ -182,17 +174,16 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     random = np.random.default_rng(0)
     other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
 
-    # DELs and extremes follow from the response spectra on the model's finer frequencies.
-    fine_waves = np.interp(model.frequency, frequency, wave_spectrum)
-    fine_spectrum = np.abs(to_wave) ** 2 * fine_waves[:, None] + model.incoherent
-    std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_variance)
+    linear_spectrum = estimate(records.cut_waves, series, records.step, model.segment)
+    spectrum = linear_spectrum.output_spectrum
+    spectrum = spectrum + np.nan_to_num(model.through_window(model.incoherent))
     # If the records have a thrust, the model's means are shifted to agree with its mean.
     wind_change = _mean_wind_change(model, records)
     mean = model.mean_with(model.point.system.wind_force * wind_change, wind_change)
     return Replay(
-        statistics=_statistics(model, fine_spectrum, mean, std, records.duration),
+        statistics=_with_nonlinear_parts(model, records, reference, series, mean, same_waves.std),
         from_reference=(
-            "the wave spectrum",
+            "the wave elevation",
             *(["the mean thrust and mean platform pitch"] if wind_change else []),
         ),
         rao=ModelRaos(
@@ -210,15 +201,6 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         responses={"same_waves": same_waves},
         other_starts=tuple(map(response, other_starts)),
     )
-
-
-def _whole_wave_spectrum(records: Records, segment: float) -> np.ndarray:
-    """Return the spectrum (frequencies,) of the recorded waves, for a segment length [s].
-
-    It includes the discarded transient, whose waves still act afterwards.
-    """
-    unused_outputs = [waves[:, None] for waves in records.waves]  # `estimate` requires some
-    return estimate(records.waves, unused_outputs, records.step, segment).input_spectrum
 
 
 def replay_simulated(
@@ -313,36 +295,59 @@ def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:
     return np.column_stack([series[name][records.start :] for name in records.names])
 
 
-def _statistics(
-    model: TransferModel, spectrum: np.ndarray, mean: np.ndarray, std: np.ndarray, duration: float
-) -> Statistics:
-    """Return the statistics of replayed spectra (frequencies, channels) per Hz in a duration [s].
+def _with_nonlinear_parts(
+    model: TransferModel,
+    records: Records,
+    reference: Estimate,
+    series: Sequence[np.ndarray],
+    mean: np.ndarray,
+    std: np.ndarray,
+) -> SampleStatistics:
+    """Return the statistics of the linear time series (samples, channels) of some records.
 
-    The non-Gaussian parameters are those of the prediction. `std` is the standard deviation that a
-    record resolves; its square replaces the zeroth spectral moment.
+    The series lack the incoherent response and the nonlinearity of the tensions. The `std` includes
+    these parts, and the DELs grow by the factor that these parts give to the DELs of the spectra.
     """
-    predicted = model.prediction.statistics.select(model.names)
-    # The spectral lines of the rotor harmonics are taken out, and added below as periodic loads.
-    # The random remainder is converted to (channels, frequencies) per rad/s.
-    random = np.maximum(spectrum - model.lines, 0.0).T / (2 * np.pi)
+    by_record = [sample_statistics(one, records.step, model.names) for one in series]
+    counted = pooled_statistics(by_record, model.names)
+    waves = np.interp(model.frequency, reference.frequency, reference.input_spectrum)
+    linear = np.abs(model.to_wave[model.main_heading]) ** 2 * waves[:, None]
+    nonlinearity = model.prediction.statistics.select(model.names).nonlinearity
+    of_linear = _spectral_del(model, linear, np.ones_like(nonlinearity), None)
+    random = np.maximum(linear + model.incoherent - model.lines, 0.0)
+    of_whole = _spectral_del(model, random, nonlinearity, model.periodic)
+
+    gain = ratio(std, counted.std)
+    return replace(
+        counted,
+        mean=mean,
+        std=std,
+        equivalent_range=np.where(of_linear > 0, ratio(counted.equivalent_range, of_linear), 1.0)
+        * of_whole,
+        maximum=mean + gain * (counted.maximum - counted.mean),
+        minimum=mean + gain * (counted.minimum - counted.mean),
+    )
+
+
+def _spectral_del(
+    model: TransferModel, spectrum: np.ndarray, nonlinearity: np.ndarray, periodic: Harmonics | None
+) -> np.ndarray:
+    """Return the DELs of random spectra (frequencies, channels) per Hz with rotor harmonics."""
+    per_omega = spectrum.T / (2 * np.pi)
     omega = 2 * np.pi * model.frequency
-    shape = predicted.skewness, predicted.kurtosis
+    predicted = model.prediction.statistics.select(model.names)
     statistics = moment_statistics(
         model.names,
         predicted.units,
-        mean,
-        stress_moments(random, omega),
-        duration,
-        nonlinearity=predicted.nonlinearity,
-        shape=shape,
+        predicted.mean,
+        stress_moments(per_omega, omega),
+        model.prediction.settings.duration,
+        nonlinearity=nonlinearity,
     )
-    statistics = with_periodic(statistics, model.periodic)
+    statistics = with_periodic(statistics, periodic)
     # Correct Dirlik's DEL to that of a time series synthesised from spectrum and harmonics.
-    factor = range_factor(
-        random, omega, statistics.exponent, model.periodic, statistics.nonlinearity
-    )
-    statistics = with_range_factor(statistics, factor)
-    return replace(statistics, moments=np.column_stack([std**2, statistics.moments[:, 1:]]))
+    factor = range_factor(per_omega, omega, statistics.exponent, periodic, nonlinearity)
+    return statistics.equivalent_range * factor
 
 
 def wind_of_thrust(model: TransferModel, records: Records) -> tuple[list[dict[str, Any]], str]:

@@ -1,0 +1,181 @@
+"""The hydrodynamic loads of a record against the model, each with its own recorded cause.
+
+One wrong force changes all motions, and through them all other forces. Radiation and hydrostatics
+are therefore evaluated for the recorded motion, as the wave excitation is for the recorded waves.
+A difference in one of these three loads then lies in the coefficients of that load.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+
+import numpy as np
+import scipy
+
+from fowtio.alerts import FAIL
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.formats.series.channels import ChannelFinding, find_channel
+from fowtio.formats.series.read import SeriesSource
+from fowtio.formats.series.record import channel_names
+from fowtio.study.references import Reference
+from fowtio.validation.criteria import PREDICTION, REPLAY, WAVEFORM, Check
+from fowtio.validation.differences import difference_text, importance
+from fowtio.validation.evaluation import channel_errors
+from fowtio.validation.reference.records import LIMIT, Records
+from fowtio.validation.reference.sample_statistics import pooled_statistics, sample_statistics
+from fowtio.validation.results import ChannelComparison, Validation
+from model.catalogue import FIRST_ORDER, HYDRO_LOADS, HYDROSTATICS, RADIATION, SECOND_ORDER
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.excitation import calm
+from model.loads.channels import MOTION_CHANNELS, channel_output_matrix, motion_from_channels
+from model.timeseries.sampling import ratio
+
+OF_MOTION = (*HYDRO_LOADS[RADIATION], *HYDRO_LOADS[HYDROSTATICS])
+_TAPER = 10.0  # s at full scale, in which the motion fades at each end of a record
+_MEMORY = 60.0  # s at full scale, after which the radiated waves have left the hull
+_SUSPECTS = {  # of each load: what it is evaluated in, and what the user should check
+    FIRST_ORDER: ("wave excitation", "waves", "the excitation coefficients and the wave heading"),
+    SECOND_ORDER: ("second-order wave excitation", "waves", "the QTF and its frequency limits"),
+    RADIATION: ("radiation", "motion", "the added mass and the radiation damping"),
+    HYDROSTATICS: ("hydrostatics", "motion", "the hydrostatic stiffness and the displaced volume"),
+}
+
+
+def with_recorded_loads(
+    points: OperatingPoints, reference: Reference, sources: Sequence[SeriesSource]
+) -> OperatingPoints:
+    """Return the model with its hydrodynamic loads as channels, if the first record has any."""
+    if points.model.options.extras.hydro_loads:
+        return points
+    present = channel_names(sources[0], reference)
+    names = (name for load in HYDRO_LOADS.values() for name in load)
+    if not any(find_channel(name, present, reference.channels) for name in names):
+        return points
+    model = points.model.with_hydro_loads(True)
+    return assemble_model(model, points.cases, points.settings)
+
+
+def in_recorded_motion(
+    comparison: Validation, prediction: LoadCaseResult, records: Records
+) -> Validation:
+    """Return a comparison whose radiation and hydrostatics are judged in the recorded motion."""
+    names = [name for name in records.names if name in OF_MOTION]
+    if not names:
+        return comparison
+    taper = round(_TAPER * records.time_scale / records.step)
+    start = max(records.start, taper + round(_MEMORY * records.time_scale / records.step))
+    kept = slice(start, -taper)
+    reason = ""
+    if min(len(channels[kept]) for channels in records.channels) < 2 * taper:
+        reason = "the records are too short"
+    elif lacking := _lacking_motions(prediction, records, names):
+        reason = f"the records lack {', '.join(lacking)}"
+    if reason:
+        text = f"radiation and hydrostatics are not compared, because {reason}"
+        channels = (replace(c, checks=()) if c.name in names else c for c in comparison.channels)
+        findings = (*comparison.findings, ChannelFinding(LIMIT, "hydrodynamic loads", text))
+        return replace(comparison, channels=tuple(channels), findings=findings)
+
+    columns = [records.names.index(name) for name in names]
+    recorded = [channels[kept][:, columns] for channels in records.channels]
+    computed = [_loads(prediction, records, y, names, taper)[kept] for y in records.channels]
+    ours, theirs = (
+        pooled_statistics([sample_statistics(y, records.step, names) for y in side], names)
+        for side in (computed, recorded)
+    )
+    errors = dict(zip(names, channel_errors(ours, theirs, records.datum[columns]), strict=True))
+    residual = np.concatenate(computed) - np.concatenate(recorded)
+    waveform = dict(zip(names, ratio(residual.std(axis=0), theirs.std), strict=True))
+
+    def judged(channel: ChannelComparison) -> ChannelComparison:
+        channel = replace(channel, **asdict(errors[channel.name]), in_each_record=(), rao_bands=())
+        return replace(channel, checks=tuple(_checks(channel, float(waveform[channel.name]))))
+
+    channels = (judged(c) if c.name in names else c for c in comparison.channels)
+    return replace(comparison, channels=tuple(channels))
+
+
+def _lacking_motions(
+    prediction: LoadCaseResult, records: Records, loads: Sequence[str]
+) -> list[str]:
+    """Return the free platform motions on which some loads depend, but that were not recorded.
+
+    Surge, heave and pitch cause the loads in their plane, and the other motions the other loads.
+    """
+    system = prediction.point.system
+    is_lateral = {OF_MOTION.index(name) % 2 for name in loads}
+    needed = [
+        MOTION_CHANNELS[dof][0]
+        for k, dof in enumerate(PLATFORM_DOFS)
+        if k % 2 in is_lateral and dof in system.dofs and dof not in system.constrained
+    ]
+    return [name for name in needed if name in records.missing]
+
+
+def _loads(
+    prediction: LoadCaseResult,
+    records: Records,
+    channels: np.ndarray,
+    names: Sequence[str],
+    taper: int,
+) -> np.ndarray:
+    """Return the model's loads (samples, names) in the motion of one record (samples, channels).
+
+    The motion fades in the first and last `taper` samples, where the loads are therefore wrong.
+    """
+    point = prediction.point
+    loads = point.outputs.select(names)
+    motions = (*records.names, *(constant.name for constant in records.at_rest))
+    to_dofs = motion_from_channels(point.outputs, point.system.dofs, motions)
+    means = np.append(channels.mean(axis=0), [constant.mean for constant in records.at_rest])
+    offset = to_dofs @ (means - point.outputs.select(motions).mean)
+
+    count = len(channels)
+    window = scipy.signal.windows.tukey(count, 2 * taper / count)[:, None]
+    motion = window * (channels - channels.mean(axis=0)) @ to_dofs[:, : channels.shape[1]].T
+    omega = 2 * np.pi * np.fft.rfftfreq(count, records.step)
+    omega[0] = omega[1] / 1000  # frequencies must be positive
+    no_waves = replace(prediction.response, excitation=calm(omega, []), terms={})
+    amplitudes = channel_output_matrix(loads, no_waves) @ np.fft.rfft(motion, axis=0)[..., None]
+    return loads.mean + loads.position @ offset + np.fft.irfft(amplitudes[..., 0], count, axis=0)
+
+
+def _checks(channel: ChannelComparison, waveform_error: float) -> Iterator[Check]:
+    """Yield the checks of a load in the recorded motion, which have no sampling error.
+
+    The `channel` still has the checks of its prediction, which tell what is negligible.
+    """
+    predicted = {check.quantity: check for check in channel.checks if check.stage == PREDICTION}
+    errors = {"mean": channel.mean_error, "std": channel.std_error, WAVEFORM: waveform_error}
+    for quantity, error in errors.items():
+        if like := predicted.get("mean" if quantity == "mean" else "std"):
+            yield Check(
+                stage=REPLAY,
+                channel=channel.name,
+                quantity=quantity,
+                error=error,
+                tolerance=channel.tolerance.allowed(quantity),
+                negligible=like.negligible,
+            )
+
+
+def load_causes(comparisons: Sequence[Validation]) -> Iterator[str]:
+    """Yield two sentences on each hydrodynamic load that differs in its recorded cause."""
+    for load, (label, cause, suspects) in _SUSPECTS.items():
+        failed = [
+            (comparison, check)
+            for comparison in comparisons
+            for check in comparison.checks
+            if check.channel in HYDRO_LOADS[load]
+            and check.stage != PREDICTION
+            and check.verdict == FAIL
+        ]
+        if failed:
+            of_size = [pair for pair in failed if pair[1].quantity == "std"]
+            comparison, check = max(of_size or failed, key=lambda pair: importance(*pair))
+            yield (
+                f"One cause is the {label}: for the recorded {cause} of {comparison.title},"
+                f" {difference_text(comparison, check)}. Check {suspects}."
+            )
