@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from html import escape
 from pathlib import Path
 
@@ -85,6 +85,7 @@ class Alert:
         Estimated relative error of the result that the message names; None without an estimate.
     size : float
         Tells which of similar alerts without an `effect` is the worst, which has the largest size.
+        Its unit depends on the kind, so JSON documents leave it out.
         Each kind has its own measure, such as a probability or an angle.
     channels : tuple of str
         The channels that are doubtful, and are marked in tables; empty if the alert names none.
@@ -100,7 +101,7 @@ class Alert:
     states: tuple[str, ...] = ()
     files: tuple[str, ...] = ()
     effect: float | None = None
-    size: float = 0.0
+    size: float = field(default=0.0, compare=False, metadata={"internal": True})
     channels: tuple[str, ...] = ()
     related: tuple[Alert, ...] = ()
 

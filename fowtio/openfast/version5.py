@@ -33,7 +33,7 @@ def refuse_fast7(primary: Path) -> None:
 def is_version_5(deck: Deck) -> bool:
     """Return whether a deck has the format of OpenFAST 5; raise ModelError for FAST v7."""
     refuse_fast7(deck.path)
-    return read_input(deck.path).has("ModCoupling")
+    return read_input(deck.path, PRIMARY).has("ModCoupling")
 
 
 def write_version_5(deck: Deck, folder: Path) -> Path:

@@ -141,7 +141,9 @@ def _alerts(data: xr.Dataset) -> tuple[Alert, ...]:
 
 
 def _alert(values: dict[str, Any]) -> Alert:
-    tuples = {key: tuple(value) for key, value in values.items() if isinstance(value, list)}
+    tuples: dict[str, Any] = {
+        key: tuple(value) for key, value in values.items() if isinstance(value, list)
+    }
     return Alert(**values | tuples)
 
 

@@ -19,6 +19,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.deck.modules import Modules
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.wind_files import read_wind_field
@@ -466,7 +467,7 @@ def _radiation_memory(modules: Modules) -> tuple[float, float] | None:
     try:
         length = hydrodyn.input.number("RdtnTMax", 0.0)
         if hydrodyn.input.is_default("RdtnDT"):
-            step = read_input(modules.path).number("DT")
+            step = read_input(modules.path, PRIMARY).number("DT")
         else:
             step = hydrodyn.input.number("RdtnDT")
     except FormatError:

@@ -102,7 +102,10 @@ class HydroLoads:
         def summed(matrix: str) -> dict[str, NDArray]:
             return {load: -np.sum([getattr(p, matrix) for p in parts[load]], 0) for load in parts}
 
-        static = {load: sum(p.static(position)[0] for p in parts[load])[:, None] for load in parts}
+        static = {
+            load: np.sum([part.static(position)[0] for part in parts[load]], 0)[:, None]
+            for load in parts
+        }
         per_offset, per_acceleration = summed("stiffness"), summed("mass")
         per_acceleration[TOTAL_LOAD] -= infinite_added_mass(self.system.hydro)
         per_acceleration[RADIATION] = -infinite_added_mass(self._body)

@@ -96,7 +96,7 @@ def test_an_argument_of_the_wrong_type(spar, call, message):
 @pytest.mark.extended
 def test_an_angle_in_degrees_gives_a_warning(spar):
     case = replace(CASE, wind_speed=20.0, parked=fowtio.Parked(yaw_error=8))
-    assert any("yaw error of 'sea' is 458" in str(a) for a in fowtio.analyse(spar, [case]).alerts)
+    assert any("yaw error of 458" in str(a) for a in fowtio.analyse(spar, [case]).alerts)
 
 
 @pytest.mark.extended

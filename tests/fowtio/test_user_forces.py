@@ -118,9 +118,9 @@ def test_the_static_stiffness_acts_on_modes_and_response(page, kind):
 @pytest.mark.parametrize(
     ("force", "text"),
     [
-        (ConstantMatrices("stay", ["tower_ss2"], stiffness=[[1e6]]), "has no effect"),
-        (ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "tower loads do not"),
-        (IteratedSpring(damping=[[-3e6]]), "surge is unstable"),
+        (ConstantMatrices("stay", ["tower_ss2"], stiffness=[[1e6]]), "No result includes"),
+        (ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "tower loads lack"),
+        (IteratedSpring(damping=[[-3e6]]), "Surge is unstable"),
         (IteratedSpring(stiffness=[[-3e5]]), "statically unstable in surge"),
     ],
 )

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from fowtio.export.fmu.export import Exported
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.export.fmu.trials.bench import Bench, Finding
+from fowtio.export.fmu.trials.bench import Bench, TrialFinding
 from fowtio.export.fmu.trials.suite import Trial
 
 
@@ -24,7 +24,7 @@ def bench_of(exported: Exported, path: Path | None = None) -> Iterator[Bench]:
         )
 
 
-def finding_of(trial: Trial, exported: Exported, path: Path | None = None) -> Finding:
+def finding_of(trial: Trial, exported: Exported, path: Path | None = None) -> TrialFinding:
     """Return the only finding of a long trial."""
     with bench_of(exported, path) as bench:
         (finding,) = trial(bench)

@@ -389,9 +389,7 @@ def from_zero() -> str:
             run_from_zero(floater, case, duration),
         )
         with TemporaryDirectory() as folder:
-            study = fowtio.validate_records(
-                deck, record, folder, causes=False, quadratic_drag=False
-            )
+            study = fowtio.validate(deck, record, folder, causes=False, quadratic_drag=False)
         name = f"{floater}, {case.name}"
         (comparisons[name],) = study.comparisons
         passing = ", ".join(group.group for group in study.groups if group.verdict == PASS)

@@ -2,7 +2,7 @@
 
 The first table has the largest errors of the replay. The second shows which load the validation
 names when one coefficient of OC4 is wrong. Both are in docs/validation/floater_validation.md.
-With a folder, OpenFAST first runs there and renews the records in validation/hydro_loads.
+With a folder, OpenFAST first runs there and renews the records in validation/short_records.
 
 python -m validation.scripts.hydro_loads [FOLDER]
 """
@@ -25,7 +25,7 @@ from fowtio.validation.results import Validation
 from model.catalogue import HYDRO_LOADS
 
 VALIDATION = Path(__file__).parents[1]
-RECORDS = VALIDATION / "hydro_loads"
+RECORDS = VALIDATION / "short_records"
 DECKS = {"oc4": "oc4_deepcwind/input/oc4.fst", "spar": "scorecard/spar_5mw/main.fst"}
 PERIOD, TRANSIENT = 600.0, 200.0  # s
 SEA = fowtio.SeaState(significant_height=5.0, peak_period=11.0, heading=np.radians(30))
@@ -54,7 +54,7 @@ def renew(floater: str, folder: Path) -> None:
     kept = [k for k, name in enumerate(series.names) if name in wanted]
     names, units = (tuple(values[k] for k in kept) for values in (series.names, series.units))
     subset = replace(series, data=series.data[:, kept], names=names, units=units)
-    write_outb(subset, RECORDS / f"{floater}.outb")
+    write_outb(subset, RECORDS / f"{floater}_loads.outb")
 
 
 def compared(floater: str, planted: str = "") -> Validation:
@@ -66,12 +66,12 @@ def compared(floater: str, planted: str = "") -> Validation:
         for values in wrong.values():
             values[element] *= 1.3
         model = replace(model, hydro=replace(model.hydro, **wrong))
-    reference = Reference(case=CASE.name, files=(RECORDS / f"{floater}.outb",), discard=TRANSIENT)
+    reference = Reference(case=CASE.name, files=(RECORDS / f"{floater}_loads.outb",), discard=TRANSIENT)
     return fowtio.validate(model, reference, quadratic_drag=False)
 
 
 def largest_errors(comparison: Validation, load: str) -> dict[str, float]:
-    """Return the largest replay errors of a load's channels that are not negligible, by quantity."""
+    """Return by quantity the largest replay error of a load, without negligible channels."""
     largest: dict[str, float] = {}
     for check in comparison.checks:
         if check.channel in HYDRO_LOADS[load] and check.stage == "replay" and not check.negligible:

@@ -1,7 +1,7 @@
 """The two stalled storms of the scorecard in OpenFAST, with steady and with unsteady aerofoils.
 
-The stored references have steady polars. With --openfast, the same seeds are run with the decks'
-UA_Mod 3, which takes about 20 minutes of one core, and their statistics are stored beside the
+The stored references have steady polars. With --openfast, the same seeds are run with unsteady
+aerofoils, which takes about 20 minutes of one core, and their statistics are stored beside the
 references. The table is that of docs/validation/turbine_validation.md.
 
 python -m validation.scripts.unsteady_storms [--openfast]
@@ -15,7 +15,9 @@ import pandas as pd
 import xarray as xr
 
 import fowtio
+from fowtio.atomic import write_file
 from fowtio.formats.netcdf import write_dataset
+from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.runs import find_program, record, run_all, write_runs
 from validation.tools.scorecard.references import (
@@ -29,7 +31,9 @@ from validation.tools.scorecard.report import FOLDER
 from validation.tools.scorecard.simulate import TRANSIENT, reference_plan
 
 RUNS = Path(__file__).parents[2] / "results/unsteady_storms"
-FLOATERS = ("semi_5mw", "semi_10mw")
+# The decks have UA_Mod 3 (Beddoes-Leishman). With it, the vibration of the parked 10 MW rotor grows
+# until a blade strikes the tower, so that storm has UA_Mod 6 (Øye).
+UA_MOD = {"semi_5mw": "3", "semi_10mw": "6"}
 CHANNELS = ("RootMxb1", "RootMyb1", "YawBrMxp", "YawBrMyp", "TwrBsMxt", "TwrBsMyt")
 HOUR = 3600.0  # s
 
@@ -53,6 +57,8 @@ def run_unsteady(floater: str) -> None:
     plan = replace(reference_plan(floater, case, 0, seeds), unsteady_aerofoils=True)
     folder = RUNS / floater
     _, runs = write_runs(study, folder, plan)
+    for aerodyn in (folder / run.name / "Aero.dat" for run in runs):
+        write_file(aerodyn, set_values(aerodyn.read_text("utf-8"), {"UA_Mod": UA_MOD[floater]}))
     run_all(runs, folder, find_program(None), jobs=1)
     records = [read_timeseries(record(folder, run)) for run in runs]
     statistics = join_seeds([reduce_record(series, case, TRANSIENT) for series in records])
@@ -77,11 +83,11 @@ def equivalent_loads(floater: str) -> pd.DataFrame:
 def main() -> None:
     """Print the DELs of both storms."""
     if "--openfast" in sys.argv:
-        for floater in FLOATERS:
+        for floater in UA_MOD:
             run_unsteady(floater)
     print("| storm | DEL [MN m] | OpenFAST, steady | OpenFAST, unsteady | `run` | error of `run` |")
     print("|---|---|---|---|---|---|")
-    for floater in FLOATERS:
+    for floater in UA_MOD:
         for name, row in equivalent_loads(floater).iterrows():
             values = " | ".join(f"{value / 1e6:.3g}" for value in row)
             error = f"{row['run'] / row['unsteady'] - 1:+.0%}".replace("-", "−").replace("%", " %")

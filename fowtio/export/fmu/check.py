@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from fowtio.export.fmu.export import Exported
-from fowtio.export.fmu.trials.bench import Finding
+from fowtio.export.fmu.trials.bench import TrialFinding
 from fowtio.export.fmu.trials.suite import named_after, run_trials
 from fowtio.progress import entry_point
 
 
 @entry_point
-def check_fmu(exported: Exported) -> list[Finding]:
+def check_fmu(exported: Exported) -> list[TrialFinding]:
     """Validate all files of an export, and make all trials of their binaries.
 
     `export_fmu` does the same with `check=True`.

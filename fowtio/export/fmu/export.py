@@ -26,7 +26,7 @@ from fowtio.export.fmu.omitted_response import unreached_alerts
 from fowtio.export.fmu.runtime.binary import runtime_binary, target_platforms
 from fowtio.export.fmu.simulation.runner import need_fmpy
 from fowtio.export.fmu.transient import transient_alerts, transient_duration
-from fowtio.export.fmu.trials.bench import ChannelError, Finding
+from fowtio.export.fmu.trials.bench import ChannelError, TrialFinding
 from fowtio.export.fmu.trials.suite import (
     lead_alerts,
     named_after,
@@ -64,7 +64,7 @@ class Exported:
         FMU of each FMI version.
     linearised : Linearised
         The linearised model from which the FMU was written.
-    findings : tuple of Finding
+    findings : tuple of TrialFinding
         What the trials of its binary have found.
     checked : bool
         Whether these were all trials, or only the brief ones.
@@ -77,7 +77,7 @@ class Exported:
     files: dict[str, Path]
     description: Description
     linearised: Linearised
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[TrialFinding, ...] = ()
     checked: bool = False
     platforms: tuple[str, ...] = ()
     alerts: tuple[Alert, ...] = ()
@@ -236,7 +236,7 @@ def export_fmu(
     description = _describe(linearised, path, model_exchange, [*substitutes, *fmu_alerts])
 
     files = {}
-    findings: list[Finding] = []
+    findings: list[TrialFinding] = []
     with atomic_folder(path.parent) as temporary:
         for version in versions:
             log.info(f"writing the FMU of FMI {version}")
@@ -273,17 +273,19 @@ def _findings(
     version: str,
     platform: str,
     thorough: bool | None,
-) -> list[Finding]:
+) -> list[TrialFinding]:
     """Make the trials of the FMU in a file, and say which of its binaries they have not run."""
     if thorough is None:
-        return [Finding(name="binary", passed=None, text="The export was asked not to run it.")]
+        return [
+            TrialFinding(name="binary", passed=None, text="The export was asked not to run it.")
+        ]
     try:
         need_fmpy()
         (host,) = target_platforms("host")
         runtime_binary(host, version)
     except ModelError as error:
         text = f"The accuracy is unknown, because this computer cannot run the FMU: {error}."
-        return [Finding(name="binary", passed=None, text=text)]
+        return [TrialFinding(name="binary", passed=None, text=text)]
 
     platforms = target_platforms(platform)
     if host in platforms:
@@ -297,7 +299,7 @@ def _findings(
             f"This computer cannot run the binary for {', '.join(others)}. The trials have run that"
             f" for {host}, which has the same sources and data."
         )
-        findings.append(Finding(name="other platforms", passed=None, text=text))
+        findings.append(TrialFinding(name="other platforms", passed=None, text=text))
     return findings
 
 

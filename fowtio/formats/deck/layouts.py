@@ -11,10 +11,10 @@ from collections import Counter
 from fowtio.formats.openfast.input import InputFile, input_of_lines, named_value, tokens
 
 PRIMARY = """
-Echo AbortLevel TMax DT InterpOrder NumCrctn RhoInf? ConvTol? MaxConvIter? DT_UJac UJacSclFact
-NRotors? CompElast CompInflow? CompAero CompServo CompSeaState=CompSeaSt? CompHydro CompSub
-CompMooring CompIce CompUserPtfmLd? CompUserTwrLd? CompSoil? MHK? MirrorRotor? Gravity? AirDens?
-WtrDens? KinVisc? SpdSound? Patm? Pvap? WtrDpth? MSL2SWL? EDFile BDBldFile(1) BDBldFile(2)
+Echo AbortLevel TMax DT ModCoupling? InterpOrder NumCrctn RhoInf? ConvTol? MaxConvIter? DT_UJac
+UJacSclFact NRotors? CompElast CompInflow? CompAero CompServo CompSeaState=CompSeaSt? CompHydro
+CompSub CompMooring CompIce CompUserPtfmLd? CompUserTwrLd? CompSoil? MHK? MirrorRotor? Gravity?
+AirDens? WtrDens? KinVisc? SpdSound? Patm? Pvap? WtrDpth? MSL2SWL? EDFile BDBldFile(1) BDBldFile(2)
 BDBldFile(3) InflowFile? AeroFile ServoFile SeaStateFile=SeaStFile? HydroFile SubFile MooringFile
 IceFile
 """

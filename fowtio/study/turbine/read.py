@@ -18,6 +18,7 @@ from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import CaseError, ModelError, Problem
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.deck.modules import Modules
 from fowtio.formats.deck.turbine.controller import deck_controller, with_generator
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
@@ -481,7 +482,7 @@ def _control_step(deck: Deck | None, servodyn: ServoDyn | None) -> float:
     """Return the interval at which OpenFAST calls the controller library [s]."""
     step = ControlledTurbine.control_step
     if deck is not None:
-        step = read_input(deck.path).positive("DT", step)
+        step = read_input(deck.path, PRIMARY).positive("DT", step)
     if servodyn is None:
         return step
     servo = read_input(servodyn.path)

@@ -171,10 +171,10 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     alerts = [
         a for a in operating_point_alerts(model) if a.code == "damping" and "11.5" in a.message
     ]
-    causes = {alert.message.partition(":")[0]: alert.severity for alert in alerts}
-    assert causes == {
-        "The controller destabilises surge": "info",
-        "The controller destabilises pitch": "warning",
+    assert all("The cause is the controller" in alert.message for alert in alerts)
+    assert {a.message.split()[0]: a.severity for a in alerts} == {
+        "Surge": "info",
+        "Pitch": "warning",
     }
 
 

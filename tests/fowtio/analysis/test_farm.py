@@ -98,7 +98,7 @@ def test_shared_moorings_are_checked_and_may_have_a_leg_without_a_floater():
     floater = fowtio.Floater(name="A", model=replace(model, mooring=None), position=(0, 0))
     found = fowtio.analyse_farm(fowtio.Farm(floaters=[floater], mooring=lines), [WAVES], QUICK)
     assert found[0].tensions.select(["T[4]"]).std == 0
-    assert any("Shared moorings: Lines 1, 2, 3 are stretched" in a.message for a in found.alerts)
+    assert any("lines 1, 2, 3 are stretched" in a.message for a in found.alerts)
 
 
 def test_results_do_not_depend_on_the_axes_of_the_farm(pair):

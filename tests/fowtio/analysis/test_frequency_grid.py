@@ -121,7 +121,7 @@ def test_undamped_surge_has_its_mean_variance_over_a_sea_state():
         / (4 * stiffness**2)
     )
     assert result.statistics.std[0] ** 2 == pytest.approx(exact.item(), rel=0.03)
-    assert any("surge resonance is undamped" in alert.message for alert in results.alerts)
+    assert any("its resonance is undamped" in alert.message for alert in results.alerts)
 
 
 def test_the_tlp_converges_in_oblique_waves(tlp):

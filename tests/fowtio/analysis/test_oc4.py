@@ -584,7 +584,10 @@ def test_wind_moves_the_turbine(oc4_loads):
 def test_what_was_assumed_is_said(oc4):
     """Notes name what the study does not model or had to guess."""
     model = assemble_study(replace(oc4.model.source.study, linearisations=(), cases=(state(0.0),)))
-    assert any("parked turbine from the structural data" in note for note in model.points[0].notes)
+    assert any(
+        "the turbine is parked and has no aerodynamic" in str(note)
+        for note in model.points[0].notes
+    )
 
 
 def test_a_deck_alone_is_a_study(oc4_folder):

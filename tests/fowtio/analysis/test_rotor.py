@@ -118,7 +118,7 @@ def test_operating_points(study, deck):
     tilt = deck.elastodyn.structure.rotor.tilt
     # the tower's bend tilts on
     assert np.isclose(above.force[3], 5.2966e6 / entry.rated_speed * np.cos(tilt), rtol=2e-3)
-    assert "speed and pitch held" in notes[0]
+    assert "the rotor is held at" in str(notes[0])
     assert above.dofs == DOFS
     assert above.wind_speed == 16.0
 

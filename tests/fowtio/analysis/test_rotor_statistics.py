@@ -89,7 +89,7 @@ def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
     monkeypatch.setattr(closed_loop, "MAX_PASSES", 1)
     result = run(realisations=16)
     (alert,) = [a for a in loads_alerts(result.model, [result]) if a.code == "rotor_convergence"]
-    assert "'rotor'" in alert.message
+    assert "between the rotor's simulation and the floater" in alert.message
     assert f"residual is {result.rotor.residual:.2g}" in alert.message
 
 

@@ -93,7 +93,7 @@ def test_moving_lines_damp_slow_drift(folder):
 
 def test_what_was_used_is_said(folder):
     texts = [str(a) for a in operating_point_alerts(solved(folder, heading=30.0)[0])]
-    assert any("no second-order wave forces for 30°" in t for t in texts)
+    assert any("no second-order wave forces for its heading of 30°" in t for t in texts)
     assert any("oc4.8, Newman's approximation" in t for t in texts)
     left_out = [str(a) for a in operating_point_alerts(solved(folder, "none")[0])]
     assert any("omitted (WaveDrift none)" in t for t in left_out)

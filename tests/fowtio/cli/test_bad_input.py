@@ -294,7 +294,7 @@ def test_turbine_on_springs_without_its_deck(cli, trial):
     known = json.loads(cli(*command).out)
     (study.parent / "linearisation" / "turbine" / "U11" / "turbine.fst").unlink()
     found = json.loads(cli(*command).out)
-    assert any("below the tower is estimated" in str(a) for a in found["alerts"])
+    assert any("damping below the tower is not known" in str(a) for a in found["alerts"])
     for name in ("PtfmSurge", "PtfmPitch", "TwrBsMyt"):
         for key in ("mean", "std"):
             expected = known["statistics"][name][key]

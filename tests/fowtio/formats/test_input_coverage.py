@@ -129,7 +129,7 @@ def test_a_free_nacelle_gives_a_warning_with_air_loads_and_else_a_note(deck):
         samples.set_value(deck / name, "YawDOF", "True")
     samples.set_value(deck / "ServoDyn.dat", "YawSpr", "0")
     assert "nacelle is locked" in reported(deck / "operating.fst")
-    assert "small effect: YawDOF" in reported(deck / "oc4.fst", "info")
+    assert "is small: YawDOF" in reported(deck / "oc4.fst", "info")
 
 
 @pytest.mark.extended
@@ -175,7 +175,9 @@ def test_parameters_are_reported_only_with_their_switch(deck):
 @pytest.mark.extended
 def test_unknown_inputs_columns_options_and_sections(deck, fst, file, old, new, name):
     samples.replace(deck / file, old, new)
-    assert f"unknown_input Unknown input: {name}" in reported(deck / f"{fst}.fst")
+    alert = reported(deck / f"{fst}.fst")
+    assert alert.startswith("unknown_input")
+    assert f"fowtio does not know: {name}" in alert
 
 
 @pytest.mark.extended
@@ -184,7 +186,8 @@ def test_inputs_that_no_reader_took(deck, monkeypatch):
     assert not reported(deck / "operating.fst")
     monkeypatch.setattr("fowtio.formats.deck.aerodyn._tower", lambda source: None)
     alert = reported(deck / "operating.fst")
-    assert alert.startswith("unread_input Not read: NumTwrNds")
+    assert alert.startswith("unread_input")
+    assert "could not read: NumTwrNds" in alert
     assert "TwrCd" in alert
 
 

@@ -92,11 +92,11 @@ def test_the_site_is_compared_with_the_deck(study, case):
     assert study.site.to_hub == pytest.approx((90 / SITE.wind_height) ** SITE.shear, rel=1e-4)
     found = {alert.code: alert for alert in study.alerts}
     assert found["site_depth"].severity == "warning"
-    assert "hub of the deck, 90 m" in found["site_hub"].message
+    assert "hub, which is 90 m above" in found["site_hub"].message
     model = build(case)
     near = replace(SITE, depth=1.09 * model.depth, hub_height=90.0)
     assert not site_alerts(model, near)
-    with pytest.raises(CheckError, match="The draft is 20 m; sardinia"):
+    with pytest.raises(CheckError, match="its draft is 20 m, and sardinia"):
         fatigue_study(case, replace(SITE, depth=19.0))
 
 
@@ -160,7 +160,7 @@ def test_a_heavier_sea_and_a_parked_turbine(case, three):
         three.statistics.std[2, three.statistics.index("PtfmHeave")]
         > three.statistics.std[0, three.statistics.index("PtfmHeave")]
     )  # 8 m of waves
-    assert any("arked turbine in wind" in alert.message for alert in three.alerts)
+    assert any("wind loads of the parked turbine" in alert.message for alert in three.alerts)
 
 
 def test_winds_beyond_the_linearisations_are_estimated_with_a_warning(case):

@@ -167,6 +167,13 @@ def test_a_deficit_prevents_a_pass_only_if_it_can_change_the_verdict(storm):
     assert simulated(near).criteria["Offset"].result == PASSED
 
 
+def test_large_motions_make_every_load_a_lower_bound(storm):
+    """In the barge's storm, OpenFAST has twice the tower moment of the linear model."""
+    study = warned(storm, "large_motion", "storm")
+    (bounds,) = (b for b in study.lower_bounds if b.deficit.name == "large motions")
+    assert {"TwrBsMxt", "TwrBsMyt", "YawBrMyp"} <= set(bounds.extremes)
+
+
 @pytest.mark.parametrize(
     ("code", "name"), [("slack_line", "Line tension"), ("large_motion failed_simulation", "Offset")]
 )
@@ -292,4 +299,4 @@ def test_a_record_without_times_is_fitted(cli, tmp_path):
     site = "--weibull", "10", "2", "--hub-height", "150", "--depth", "200"
     result = cli("contour", tmp_path / "waves.csv", *site, "--json", "-o", tmp_path / "out")
     assert result.code == 0
-    assert "The record has no time step" in result.out
+    assert "the record has no time step" in result.out

@@ -40,7 +40,7 @@ def test_a_row_has_wind_sea_swell_and_current_in_the_axes_of_the_floater(tmp_pat
     assert (len(storm.seas), storm.current.still, calm.wind_speed) == (1, True, 0)
     warnings = " ".join(a.message for a in record.alerts if a.severity == "warning")
     assert "3 complete rows cover 75.0 %" in warnings
-    assert "class B is assumed" in warnings
+    assert "fowtio takes IEC class B" in warnings
 
 
 def test_options_give_what_a_record_lacks(tmp_path):
@@ -146,12 +146,17 @@ def test_gaps_do_not_shorten_a_year_but_a_short_record_is_not_extrapolated(tmp_p
         (",uo,vo", "10,2,8,0.5,0.5", {}, "have no effect: uo, vo"),
         (",wdir", lambda k: f"10,2,8,{k / 5}", {}, "differ by only 5.8°"),
         (",wdir", lambda k: f"10,2,8,{-99 if k < 6 else 270}", {}, "6 wind heading sentinels"),
-        (",current speed", "10,2,8,8", {}, "is 8.0 m/s"),
-        (",hs_sea,tp_sea,hs_swell,tp_swell", "10,2,8,0.6,5,0.8,10", {}, "50 % of the total Hs"),
+        (",current speed", "10,2,8,8", {}, "mean of 8.0 m/s"),
+        (
+            ",hs_sea,tp_sea,hs_swell,tp_swell",
+            "10,2,8,0.6,5,0.8,10",
+            {},
+            "50 % of the record's total Hs",
+        ),
         (",TI", "10,2,8,0.1", {"turbulence": "C"}, "--turbulence has no effect"),
         (",wave directional spread", "10,2,8,30", {}, "have no effect: wave directional spread"),
         (",wdir,thq", "15,2,8,270,80", {}, "against the wind in 100 %"),
-        ("", "20,2,8", {}, "The mean of 'ws100' is 20.0"),
+        ("", "20,2,8", {}, "its mean of 20.0 m/s"),
         ("", lambda k: f"10,{9.99 if k == 5 else 2},8", {}, "2 times, first at 2021-01-01T05:00"),
         ("", lambda k: f"{10 * (k > 2)},2,8", {}, "exactly 0 in 10 %"),
         # One of 30 rows, with 16 times the Hs⁴ of the others: 45 / 30
@@ -243,7 +248,7 @@ def test_entries_that_would_be_lost_or_misread_are_refused(tmp_path, text, words
     ("text", "words"),
     [
         ("Hs/Tp WaveDir=90,6,8\n1,5,10\n", "A number in the corner"),
-        ("Hs/Tp,6,8\n0,5,10\n1,5,10\n", "A class of the scatter matrix is 0"),
+        ("Hs/Tp,6,8\n0,5,10\n1,5,10\n", "has a class of 0"),
         ("Hs/Tp,6,8\n1,20%,40%\n", "add up to 60 %"),
         ("Hm0/Tm02 U=10,6,8\n0-1,40%,60%\n", ""),
     ],

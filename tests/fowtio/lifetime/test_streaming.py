@@ -130,7 +130,7 @@ def test_the_command_reports_a_failed_row_with_its_probability(oc4_folder, tmp_p
     data = json.loads(result.stdout)
     ((name, probability, reason),) = (row.values() for row in data["failed"])
     assert (name, probability) == ("feet", pytest.approx(0.02))
-    assert "Hs 50 m" in reason
+    assert "Hs of 50 m" in reason
     assert data["alerts"][0]["code"] == "failed_load_case"
     tension = next(row for row in data["criteria"] if row["name"] == "Line tension")
     assert (tension["result"], tension["doubt"]) == ("attention", "load cases failed")

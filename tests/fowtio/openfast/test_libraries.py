@@ -15,7 +15,7 @@ import pytest
 from fowtio.errors import ModelError, OutputError
 from fowtio.export.fmu.simulation.discon import BladedController, installed_rosco
 from fowtio.formats.openfast.discon import read_parameters
-from fowtio.formats.openfast.edit import set_values
+from fowtio.formats.openfast.edit import moved, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import named_libraries
 from fowtio.openfast.controller import compile_baseline
@@ -111,7 +111,7 @@ def test_dynamic_inflow_in_discrete_time_gives_a_warning(cli, tmp_path, state, e
     study = case_folder("oc4_deepcwind").parent / "scorecard" / "semi_5mw" / "study.fowt"
     done = cli("openfast", study, "--case", state, "--input-only", "-o", tmp_path)
     assert done.code == 0
-    assert ("With DBEMT_Mod 2 and DT = 0.05 s" in " ".join(done.out.split())) == expected
+    assert ("[inflow_time_step]" in done.out) == expected
 
 
 def test_runs_stay_inside_the_output_folder(tmp_path):
@@ -239,3 +239,21 @@ def test_beamdyn_gets_the_inputs_of_openfast_5_and_keeps_its_blade(tmp_path):
     )
     assert len(new_matrices) > 72 * new_blade.integer("station_total")  # two of 6 × 6 each
     assert new_matrices == old_matrices
+
+
+@needs_rosco
+def test_time_steps_unsteady_aerofoils_and_another_label_of_dt(cli, tmp_path):
+    """OpenFAST reads by position, so the label of a line is free."""
+    scorecard = case_folder("oc4_deepcwind").parent / "scorecard" / "semi_5mw"
+    text = moved((scorecard / "main.fst").read_text("utf-8"), scorecard, tmp_path)
+    (tmp_path / "main.fst").write_text(text.replace(" DT  ", " Step"), "utf-8")
+    study = shutil.copy(scorecard / "study.fowt", tmp_path)
+    options = "--output-step", "0.1", "--wind-field-step", "0.05", "--unsteady-aerofoils"
+    done = cli("openfast", study, "--case", "storm", "--input-only", *options, "-o", tmp_path / "o")
+    assert done.code == 0
+    run = tmp_path / "o" / "storm_s1"
+    assert read_input(run / "main.fst").number("DT_Out") == 0.1
+    assert read_input(run / "wind.inp").number("TimeStep") == 0.05
+    aerodyn = read_input(run / "Aero.dat")
+    assert (aerodyn.integer("UA_Mod"), aerodyn.integer("Wake_Mod")) == (3, 0)
+    assert '"B1RdtFxi"' in (run / "Hydro.dat").read_text("utf-8")

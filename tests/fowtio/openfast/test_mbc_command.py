@@ -52,7 +52,7 @@ def test_a_spurious_stiffness_of_the_azimuth_leaves_the_modes_unchanged(oc4_fold
     found = fowtio.mbc(files)
     # The sound files have a small azimuth column too.
     assert found.points[0].modes.damping_ratio == pytest.approx(expected, abs=1e-3)
-    assert any("depends on the azimuth" in alert.message for alert in found.alerts)
+    assert any("depend on the azimuth" in alert.message for alert in found.alerts)
 
 
 def test_mass_from_load_inputs_equals_that_from_the_deck(oc4_folder, tmp_path):

@@ -62,7 +62,7 @@ def test_causes_have_no_cycle():
 
 
 def test_marks_of_load_cases_channels_and_negative_damping():
-    alerts = [alert("x", "b", message="σ of T[1] is off."), alert("y", "a", severity=INFO)]
+    alerts = [replace(alert("x", "b"), channels=("T[1]",)), alert("y", "a", severity=INFO)]
     rows = (("a", damping_cell(-0.1)), ("b", damping_cell(0.02)))
     cases = Table(name="t", title="", columns=columns("Load case | Pitch [%]"), rows=rows)
     assert marked(cases, alerts).text() == [["a", "▲ −10.00"], ["b ▲", "2.00"]]

@@ -166,7 +166,7 @@ def test_moorings_of_another_depth(trial):
         for a in operating_point_alerts(assemble_study(fowtio.load(study)))
         if a.code == "mooring_depth"
     )
-    assert "200 m of water, the hull in 210 m" in alert.message
+    assert "200 m of water, but the hull is in 210 m" in alert.message
 
 
 @pytest.mark.extended

@@ -142,4 +142,6 @@ def test_the_page_has_every_warning_of_the_report(oc4_folder, tmp_path):
     warnings = {a.code: a.message for a in results.alerts if a.severity == "warning"}
     assert "omitted_physics" in warnings
     text = write_explorer([results], tmp_path / "page.html", brief=True).read_text("utf-8")
-    assert [code for code, message in warnings.items() if json.dumps(message) not in text] == []
+    assert [
+        code for code, message in warnings.items() if json.dumps(message)[1:-1] not in text
+    ] == []

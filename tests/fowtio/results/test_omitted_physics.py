@@ -28,7 +28,7 @@ def test_a_storm_is_marked_until_the_advised_lines_are_added(oc4_folder, tmp_pat
 
     advised, alerts = run(9, re.findall("'(.*?)'", alert.remedy))
     assert not alerts
-    stated = "".join(re.search(r"tension is (.+?) instead", alert.message)[1].split())
+    stated = "".join(re.search(r"tension rises from .+? to (.+?) kN", alert.message)[1].split())
     assert 1e3 * float(stated) == pytest.approx(advised[0].largest["T[2]"], rel=5e-3)  # 3 digits
 
 

@@ -17,6 +17,7 @@ from model.environment.wind_grid import WindGrid
 from tests.support import ROOT
 from tests.support.models import shared_model
 from validation.tools.scorecard.paired import paired_cases, score_record
+from validation.tools.third_party import SHARED
 
 
 @pytest.fixture(scope="module")
@@ -154,3 +155,14 @@ def test_a_random_field_has_the_spectrum_and_the_coherence_of_the_standard():
     coherence = np.mean(lines[:, 1:] * lines[:, :-1].conj()).real
     expected = np.exp(-20.0 * coherence_rate(wind, omega[band])).mean()
     assert coherence == pytest.approx(expected, abs=0.06)
+
+
+@pytest.mark.reference("decks")
+def test_a_rotor_that_swings_between_torque_and_pitch_control_converges():
+    """With switches at whole time steps, this seed alternated between two solutions."""
+    study = fowtio.load(SHARED / "decks/windcrete_swe/WINDCRETE_GC_IEA-15-240-RWT.fst")
+    model = fowtio.build(replace(study, settings=replace(study.settings, wind_grid=17)))
+    sea = fowtio.SeaState(significant_height=2.5, peak_period=8.0, heading=np.radians(20))
+    case = fowtio.LoadCase(name="rated", wind_speed=11.0, turbulence="A", shear=0.14, sea=sea)
+    series = fowtio.simulate(model, case, duration=600.0, seed=1).to_pandas()
+    assert series["BldPitch1"].min() < 1 < 5 < series["BldPitch1"].max()  # degrees: both regions

@@ -200,7 +200,7 @@ def test_a_table_that_ends_below_the_tower_mode(study):
     }
     short = replace(model, hydro=replace(hydro, excitation=hydro.excitation[:, kept], **tables))
     (alert,) = alerts(short, "data_range")
-    channel = re.search(r"DEL of (\S+)", alert.message)[1]
+    channel = alert.channels[0]
     found, right = (
         fowtio.analyse(m)[0].statistics[channel].equivalent_range for m in (short, model)
     )

@@ -92,7 +92,7 @@ def test_no_inputs_give_the_same_turbine(flexible, tmp_path):
     assert np.diag(two.stiffness)[3:] == pytest.approx(np.diag(one.stiffness)[3:], rel=3e-3)
     # going upwind is more wind to 0.5 % (AeroDyn's two derivatives), and 0.2 % as above
     assert two.wind_force[[0, 4, 6]] == pytest.approx(one.wind_force[[0, 4, 6]], rel=7e-3)
-    assert any("no wind input" in n for n in notes)
+    assert any("no wind input" in str(n) for n in notes)
 
 
 def test_another_wind_speed_is_refused(flexible):
@@ -120,7 +120,7 @@ def test_the_deck_of_another_rotor_speed_is_noted(flexible, tmp_path):
     elasto.write_text(re.sub(r"\S+(\s+RotSpeed)", r"9.0\1", elasto.read_text()))
     deck = read_deck(folder / "linearisation" / "op11_flex" / fst.name)
     _, _, notes = condensed(entry(files[:1], deck.path), deck, DOFS)
-    assert any("11.89 rpm, in ElastoDyn.dat at 9 rpm" in str(n) for n in notes)
+    assert any("11.89 rpm, but ElastoDyn.dat has 9 rpm" in str(n) for n in notes)
 
 
 def test_motions_that_were_locked_come_from_the_structure(flexible):

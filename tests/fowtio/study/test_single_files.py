@@ -180,7 +180,7 @@ def test_fast7_asks_for_the_geometry(study, oc4, tmp_path):
     assert re.findall(r"(\w+) is missing", str(error.value)) == list(geometry)
     model = fowtio.build(study(FLOATER | geometry, row(11, path, damping=SPRINGS)))
     found, expected = matrices(model), matrices(oc4.model, 2)
-    assert "the mean thrust is estimated" in warnings_of(model)
+    assert "does not give the mean thrust" in warnings_of(model)
     assert found.force[0] == pytest.approx(expected.force[0], rel=0.05)  # hence the warning
     assert_same_turbine(replace(found, force=expected.force), expected)
 
@@ -196,7 +196,7 @@ def test_contents_and_dampers_are_asked_for_in_the_first_round(study, tmp_path):
 
 def warnings_of(model):
     notes = (note for point in model.turbines[0].points for note in point.notes)
-    return " ".join(note.message for note in notes if not isinstance(note, str))
+    return " ".join(note.message for note in notes if getattr(note, "severity", "") == "warning")
 
 
 @pytest.mark.parametrize("damping", ["-", SPRINGS])
@@ -218,14 +218,16 @@ def test_unknown_dampers_are_estimated(study, oc4):
     values = MATRICES | {"EDFile": LIN / "turbine/U11/ElastoDyn.dat"}
     model = fowtio.build(study(values, row(11, "turbine/U11/m.[1-4].lin")))
     assert_same_turbine(matrices(model), matrices(oc4.model, 2))
-    assert "estimated as 4e+05 4e+05 4e+05 1e+09" in str(model.turbines[0].points[0].notes)
+    assert "from the linearisation: 4e+05 4e+05 4e+05 1e+09" in str(
+        model.turbines[0].points[0].notes
+    )
 
 
 @pytest.mark.extended
 def test_another_floater_than_the_linearised_one_is_reported(study):
     assert not warnings_of(fowtio.build(study(FLOATER, WHOLE)))
     stiffer = fowtio.build(study(FLOATER | {"AddCLin": "0 0 0 0 0 1e8"}, WHOLE))
-    assert "linearised floater: yaw" in warnings_of(stiffer)
+    assert "another stiffness: in yaw" in warnings_of(stiffer)
 
 
 @pytest.mark.extended

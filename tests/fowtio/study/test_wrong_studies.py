@@ -381,4 +381,4 @@ def test_moorings_that_stiffen_within_the_motion_are_named(oc4_folder):
     study = oc4_folder.parent / "thesis_optima" / "table38" / "table38.fowt"
     found = [a.message for a in run_study(fowtio.load(study)).alerts if a.code == "stiffening"]
     assert len(found) == 1
-    assert "offset in 'cut_out'" in found[0]
+    assert "offset and tensions in 'cut_out'" in found[0]

@@ -160,7 +160,7 @@ def test_report_is_one_page_with_everything(written):
     assert raos.count('title="pass; tolerance') == 26  # magnitudes and phases in white noise
     assert overview.count('title="pass; tolerance') > 25
     assert 'title="fail' not in overview
-    assert "Not modelled, with a small effect" in page
+    assert "whose effect on the results is small" in page
     assert not re.search(r"\bnan\b", re.sub(r"<svg.*?</svg>", "", page, flags=re.S))
 
 

@@ -59,4 +59,4 @@ def test_barge_with_every_second_heading():
     (alert,) = (text for text in alerts if "OpenFAST" not in text)  # that one is about its loss
     error = (found / fine - 1).abs()
     assert not none
-    assert 100 * error.max() < float(alert.partition(" % in 'yaw'")[0].split()[-1]) < 20
+    assert 100 * error.max() < float(alert.partition("in yaw can be wrong by ")[2].split()[0]) < 20

@@ -365,4 +365,6 @@ def test_between_two_speeds(oc4):
     a, b, c = (p.turbine for p in model.points)
     for name in ("mass", "damping", "stiffness", "force", "wind_force"):
         assert np.allclose(getattr(b, name), (getattr(a, name) + getattr(c, name)) / 2, rtol=1e-9)
-    assert any("12.7 m/s interpolated" in note for note in model.at(12.7).notes)
+    assert any(
+        "12.7 m/s, the turbine is interpolated" in str(note) for note in model.at(12.7).notes
+    )

@@ -20,7 +20,7 @@ from model.turbine.control.controller import (
     low_pass,
 )
 from model.turbine.control.records import random_records
-from model.turbine.control.simulation import OUTPUTS, ControlledRotor, steady_state
+from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep, steady_state
 from model.turbine.control.tangent import tangent_rotor
 from tests.support.rotor_in_wind import simulate
 
@@ -210,3 +210,19 @@ def test_a_filter_without_states_has_its_gain():
     sensor = Filter(numerator=np.array([2.1]), denominator=np.array([2.0]))
     _, steady = steady_state(rotor(speed_filter=sensor), [18.0], 0.2)
     np.testing.assert_allclose(output(steady, "rotor_speed"), SPEED / 1.05, rtol=1e-4)  # as above
+
+
+def test_the_response_is_continuous_when_the_torque_jumps_between_its_regions():
+    """A gust that grows in equal steps must move the speed in steps of similar size.
+
+    If the torque switched at whole time steps, some of these steps would be many times the others.
+    """
+    step = RotorStep(rotor("optimal"), 0.1)
+    time = np.arange(1500) * step.step
+    heights = np.linspace(3.0, 3.02, 41)
+    inputs = np.zeros((len(time), 3, len(heights)))
+    inputs[:, 0] = 10.0 + np.outer(np.sin(2 * np.pi * time / 50), heights)
+    _, outputs = step.integrate(step.start(inputs[0, 0]), inputs)
+    assert outputs[:, OUTPUTS.index("pitch")].max() > 0.05  # the pitch control takes over
+    changes = np.linalg.norm(np.diff(outputs[:, OUTPUTS.index("rotor_speed")], axis=1), axis=0)
+    assert changes.max() < 1.5 * np.median(changes)

@@ -95,8 +95,8 @@ def test_openfasts_thrust_in_turbulence_is_smaller_on_average():
     wind.
     """
     model = assemble_study(fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"))
-    note = next(n for n in model.at(11.0).notes if n.startswith("thrust at 11 m/s"))
-    predicted = 1e3 * float(note.split("mean ")[1].split(" kN")[0])
+    note = next(str(n) for n in model.at(11.0).notes if "changes the mean thrust" in str(n))
+    predicted = 1e3 * float(note.split("thrust by ")[1].split(" kN")[0])
     folder = VALIDATION / "oc4_deepcwind" / "reference"
     records = [fowtio.read_timeseries(folder / f"ww11_s{k}.outb") for k in (1, 2, 3)]
     means = np.array([_thrust(r).mean() for r in records])

@@ -63,7 +63,7 @@ class ChannelError:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Finding:
+class TrialFinding:
     """The result of one trial.
 
     Attributes

@@ -18,7 +18,7 @@ from numpy.typing import NDArray
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, MEASURED_WIND, input_name
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, Finding
+from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, TrialFinding
 from fowtio.parallel import in_threads
 from model.dynamics.dofs import platform_matrix, reindex
 from model.froude import frequency_factor
@@ -59,7 +59,7 @@ class InputResponse:
     error: float
 
 
-def input_trial(bench: Bench) -> Iterator[Finding]:
+def input_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Oscillate every input but the commands, and yield the largest errors of the responses."""
     description = bench.description
     # These are the names that the FMU's inputs have in the state space.
@@ -68,7 +68,7 @@ def input_trial(bench: Bench) -> Iterator[Finding]:
         yield _finding("response to each input", _oscillation_errors(bench, driven))
 
 
-def command_trial(bench: Bench) -> Iterator[Finding]:
+def command_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Ramp the command of each mode down by a fifth, and yield how well the generator follows.
 
     Each error is the root mean square deviation from the command, over the size of the ramp.
@@ -99,13 +99,13 @@ def _undisturbed(bench: Bench) -> dict[str, float]:
     return bench.available(LINEAR | STEADY | _NO_WAVES)
 
 
-def _finding(name: str, responses: list[InputResponse]) -> Finding:
+def _finding(name: str, responses: list[InputResponse]) -> TrialFinding:
     """Return the finding that names all wrong responses, or else the worst."""
     ranked = sorted(responses, key=lambda response: -response.error)
     failed = [response for response in ranked if not response.error <= INPUT_TOLERANCE]
     errors = (f"{100 * r.error:.1f} % from {r.input} to {r.output}" for r in failed or ranked[:1])
     text = f"The largest error is {', '.join(errors)}; the limit is {100 * INPUT_TOLERANCE:g} %."
-    return Finding(name=name, passed=not failed, text=text)
+    return TrialFinding(name=name, passed=not failed, text=text)
 
 
 def _oscillation_errors(bench: Bench, columns: list[str]) -> list[InputResponse]:

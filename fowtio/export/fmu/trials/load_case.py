@@ -33,7 +33,7 @@ from fowtio.export.fmu.trials.bench import (
     TOLERANCE,
     Bench,
     ChannelError,
-    Finding,
+    TrialFinding,
     listed,
 )
 from fowtio.parallel import in_threads
@@ -55,12 +55,12 @@ _OVERLAP = 300.0  # s by which a record exceeds its period, to show whether it r
 _SETTLED = 0.2  # of σ; a transient of this size raises σ by 2 %
 
 
-def load_case_trial(bench: Bench) -> Iterator[Finding]:
+def load_case_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Run the FMU without inputs, and yield the comparison of its statistics with `analyse`."""
     linearised = bench.linearised
     case, difference = _case_inside(linearised)
     if reason := _why_not_simulated(linearised, case):
-        yield Finding(name=NAME, passed=None, text=f"It is not simulated, because {reason}.")
+        yield TrialFinding(name=NAME, passed=None, text=f"It is not simulated, because {reason}.")
         return
 
     records = LoadCaseRecords(bench, case)
@@ -73,20 +73,20 @@ def load_case_trial(bench: Bench) -> Iterator[Finding]:
     if not errors:
         text = "It is not compared, because the start-up transient or an almost undamped resonance"
         text += " outlasts the time before the record."
-        yield Finding(name=NAME, passed=None, text=text)
+        yield TrialFinding(name=NAME, passed=None, text=text)
     elif gross:
         text = f"σ from the binary is not even within a factor of {GROSS:g} of that from fowtio"
         text += f" run: {listed(gross)}."
-        yield Finding(name=NAME, passed=False, text=text, errors=errors, gross=True)
+        yield TrialFinding(name=NAME, passed=False, text=text, errors=errors, gross=True)
     elif difference:
         text = f"{accuracy_statement(errors, hours)} No tolerance applies, because {difference};"
         text += " fowtio run was given the conditions that the FMU has."
-        yield Finding(name=NAME, passed=None, text=text, errors=errors)
+        yield TrialFinding(name=NAME, passed=None, text=text, errors=errors)
     else:
         yield _judged(records, hours)
 
 
-def _judged(records: LoadCaseRecords, hours: int) -> Finding:
+def _judged(records: LoadCaseRecords, hours: int) -> TrialFinding:
     """Return the verdict on some hours, or on more if a statistic fails in these."""
     thorough = records.bench.thorough
     failed, undecided, explanations = _unexplained(records, hours)
@@ -116,7 +116,7 @@ def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     if records.intermittent:
         sentences.append(f"Only --check compares {', '.join(records.intermittent)}.")
     passed = None if undecided and not failed else not failed
-    return Finding(name=NAME, passed=passed, text=" ".join(sentences), errors=errors)
+    return TrialFinding(name=NAME, passed=passed, text=" ".join(sentences), errors=errors)
 
 
 class _Misses(NamedTuple):

@@ -19,7 +19,7 @@ from fowtio.export.fmu.trials.bench import (
     STILL,
     TOLERANCE,
     Bench,
-    Finding,
+    TrialFinding,
 )
 from model.conventions import PLATFORM_DOFS
 from model.mooring.system import mooring_forces
@@ -33,7 +33,7 @@ _YAW = np.radians(2.0)
 _GROSS = 0.5  # of the change of a load
 
 
-def mooring_trial(bench: Bench) -> Iterator[Finding]:
+def mooring_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Yield the largest error of the mooring loads at an offset in each direction."""
     linearised = bench.linearised
     table, point = linearised.tables.mooring, linearised.point
@@ -84,4 +84,4 @@ def mooring_trial(bench: Bench) -> Iterator[Finding]:
         f" change{where}; the limit is {100 * TOLERANCE:g} %."
     )
     passed, gross = bool(worst <= TOLERANCE), not worst <= _GROSS
-    yield Finding(name="large offsets", passed=passed, text=text, gross=gross)
+    yield TrialFinding(name="large offsets", passed=passed, text=text, gross=gross)

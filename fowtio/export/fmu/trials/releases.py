@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio.export.fmu.build_tables import drag_of
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
-from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, Finding
+from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, TrialFinding
 from fowtio.parallel import in_threads
 from model.conventions import PLATFORM_DOFS
 from model.froude import frequency_factor
@@ -25,7 +25,7 @@ _STEP, _STEPS = 0.025, 2400  # s at full scale; a minute holds some periods of h
 _SIZES = {"m": 1.0, "rad": 0.03, "m/s": 0.2, "rad/s": 0.005}  # of the releases at full scale
 
 
-def release_trial(bench: Bench) -> Iterator[Finding]:
+def release_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Start the FMU from each initial value (`Initial.*`) in turn, and yield the largest error."""
     errors = release_errors(bench)
     worst = max(errors, key=errors.__getitem__)
@@ -34,7 +34,7 @@ def release_trial(bench: Bench) -> Iterator[Finding]:
     if not _checks_drag(bench):
         text += " Only the start is compared: a decay needs a rigid hull with drag, and wave_force."
     passed = errors[worst] <= RELEASE_TOLERANCE
-    yield Finding(name="release of each initial value", passed=passed, text=text)
+    yield TrialFinding(name="release of each initial value", passed=passed, text=text)
 
 
 def _checks_drag(bench: Bench) -> bool:

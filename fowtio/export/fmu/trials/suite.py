@@ -11,7 +11,7 @@ from fowtio.errors import CheckError, ModelError
 from fowtio.export.fmu.description import Description
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.simulation.runner import Runner
-from fowtio.export.fmu.trials.bench import Bench, ChannelError, Finding, largest_errors
+from fowtio.export.fmu.trials.bench import Bench, ChannelError, TrialFinding, largest_errors
 from fowtio.export.fmu.trials.inputs import command_trial, input_trial
 from fowtio.export.fmu.trials.load_case import load_case_trial
 from fowtio.export.fmu.trials.moorings import mooring_trial
@@ -19,17 +19,17 @@ from fowtio.export.fmu.trials.releases import release_trial
 from fowtio.export.fmu.trials.waves import drift_trial, wave_trials
 from fowtio.progress import log
 
-Trial = Callable[[Bench], Iterator[Finding]]
+Trial = Callable[[Bench], Iterator[TrialFinding]]
 LEAD_TOLERANCE = 0.1  # above this error, a chosen lead time gives a warning
 
 
-def standard_trial(bench: Bench) -> Iterator[Finding]:
+def standard_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Yield the result of FMPy's validation of the file."""
     from fmpy.validation import validate_fmu
 
     problems = validate_fmu(str(bench.runner.path))
     text = " ".join(problems) or "FMPy finds no violation."
-    yield Finding(name="rules of the standard", passed=not problems, text=text)
+    yield TrialFinding(name="rules of the standard", passed=not problems, text=text)
 
 
 BRIEF: tuple[Trial, ...] = (wave_trials, load_case_trial, mooring_trial)
@@ -46,7 +46,7 @@ THOROUGH: tuple[Trial, ...] = (
 
 def run_trials(
     linearised: Linearised, description: Description, path: Path, *, thorough: bool
-) -> list[Finding]:
+) -> list[TrialFinding]:
     """Run the binary in an FMU file, and return what its trials find.
 
     A simulation that ends with an error is a gross failure.
@@ -63,20 +63,20 @@ def run_trials(
     return findings
 
 
-def _made(trial: Trial, bench: Bench) -> list[Finding]:
+def _made(trial: Trial, bench: Bench) -> list[TrialFinding]:
     try:
         return list(trial(bench))
     except ModelError as error:
         text = str(error).removeprefix(f"{bench.runner.path}: ")
-        return [Finding(name="simulation", passed=False, text=text, gross=True)]
+        return [TrialFinding(name="simulation", passed=False, text=text, gross=True)]
 
 
-def named_after(path: Path, findings: Sequence[Finding]) -> list[Finding]:
+def named_after(path: Path, findings: Sequence[TrialFinding]) -> list[TrialFinding]:
     """Return findings whose names begin with that of their file."""
     return [replace(finding, name=f"{path.name}: {finding.name}") for finding in findings]
 
 
-def require_usable(findings: Sequence[Finding], order: int | None) -> None:
+def require_usable(findings: Sequence[TrialFinding], order: int | None) -> None:
     """Raise CheckError if a trial has found a gross error. `order` is that of a reduced model."""
     remedy = (
         "Raise --order, or leave it out."
@@ -89,7 +89,7 @@ def require_usable(findings: Sequence[Finding], order: int | None) -> None:
         raise CheckError([Alert(severity=ERROR, code="fmu_error", message=message, remedy=remedy)])
 
 
-def trial_alerts(findings: Sequence[Finding]) -> Iterator[Alert]:
+def trial_alerts(findings: Sequence[TrialFinding]) -> Iterator[Alert]:
     """Yield a warning that names the trials that have failed."""
     if failed := [finding.name for finding in findings if finding.passed is False]:
         yield Alert(

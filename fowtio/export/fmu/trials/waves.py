@@ -30,7 +30,7 @@ from fowtio.export.fmu.trials.bench import (
     TOLERANCE,
     Bench,
     ChannelError,
-    Finding,
+    TrialFinding,
     largest_errors,
     listed,
 )
@@ -64,7 +64,7 @@ _SLOW = 0.2  # rad/s; the drift forces are compared below
 _DRIFT_WAVES = 1.0  # m, their σ in that comparison
 
 
-def wave_trials(bench: Bench) -> Iterator[Finding]:
+def wave_trials(bench: Bench) -> Iterator[TrialFinding]:
     """Yield the errors of the responses to each input of waves.
 
     The short form takes the wave forces only if there is no elevation input. The long form repeats
@@ -80,12 +80,12 @@ def wave_trials(bench: Bench) -> Iterator[Finding]:
         yield _at_other_wind_speeds(bench, sources[0])
 
 
-def _at_own_wind_speed(bench: Bench, source: str) -> Finding:
+def _at_own_wind_speed(bench: Bench, source: str) -> TrialFinding:
     name = f"responses to {source.replace('_', ' ')}"
     raos = compare_responses(bench, source)
     errors = raos.errors()
     if not errors:
-        return Finding(name=name, passed=None, text="These waves move no channel.")
+        return TrialFinding(name=name, passed=None, text="These waves move no channel.")
     in_time = [error for error in errors if error.statistic == "time series"]
     sentences = [
         f"In waves from {_label(source)}, the time series differ from the frequency-domain model"
@@ -105,21 +105,21 @@ def _at_own_wind_speed(bench: Bench, source: str) -> Finding:
     if bench.thorough and len(raos.gaps):
         hertz = ", ".join(dict.fromkeys(f"{omega / (2 * np.pi):.2g}" for omega in raos.gaps))
         sentences.append(f"The resonances at {hertz} Hz decay too slowly to be compared.")
-    return Finding(name=name, passed=passed, text=" ".join(sentences), errors=errors)
+    return TrialFinding(name=name, passed=passed, text=" ".join(sentences), errors=errors)
 
 
-def _at_other_wind_speeds(bench: Bench, source: str) -> Finding:
+def _at_other_wind_speeds(bench: Bench, source: str) -> TrialFinding:
     name = "responses at the other wind speeds"
     linearised = bench.linearised
     others = [k for k in range(len(linearised.solved)) if k != linearised.case_index]
     if source != FORCES and _heading_index(bench, source, others[0]) is None:
         text = f"They were not solved for the heading of {_label(source)}."
-        return Finding(name=name, passed=None, text=text)
+        return TrialFinding(name=name, passed=None, text=text)
     brief = replace(bench, thorough=False)
     comparisons = in_threads(lambda k: compare_responses(brief, source, k), others)
     errors = tuple(error for raos in comparisons for error in raos.errors())
     if not errors:
-        return Finding(name=name, passed=None, text="These waves move no channel.")
+        return TrialFinding(name=name, passed=None, text="These waves move no channel.")
     in_time = [error for error in errors if error.statistic == "time series"]
     worst = max(errors, key=lambda error: error.excess)
     sentences = [
@@ -127,7 +127,7 @@ def _at_other_wind_speeds(bench: Bench, source: str) -> Finding:
         f" {largest_errors(in_time)}, and most at {worst.wind_speed:g} m/s."
     ]
     passed = _judge(bench, source, errors, sentences)
-    return Finding(name=name, passed=passed, text=" ".join(sentences), errors=errors)
+    return TrialFinding(name=name, passed=passed, text=" ".join(sentences), errors=errors)
 
 
 def _judge(
@@ -142,7 +142,7 @@ def _judge(
     return not failed
 
 
-def drift_trial(bench: Bench) -> Iterator[Finding]:
+def drift_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Compare the slow motion that Wave.DriftForces adds with that of the whole QTF."""
     linearised = bench.linearised
     form, drift = linearised.tables.drift, linearised.result.drift
@@ -180,7 +180,7 @@ def drift_trial(bench: Bench) -> Iterator[Finding]:
         "The slow motion in waves from Wave.Elevation differs from that under the whole QTF by"
         f" {100 * error:.1f} % of σ; the limit is {100 * INPUT_TOLERANCE:g} %."
     )
-    yield Finding(name="slow drift", passed=bool(error <= INPUT_TOLERANCE), text=text)
+    yield TrialFinding(name="slow drift", passed=bool(error <= INPUT_TOLERANCE), text=text)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -44,7 +44,9 @@ def loads(new):
 
 def test_a_tower_that_is_wider_than_its_column_is_reported(new):
     assert new.turbine.seat_width(new.platform.hull) == 8.0
-    assert any("9.5 m is wider" in alert.message for alert in new.alerts)
+    assert any(
+        "9.5 m, but the member below it supports only 8 m" in alert.message for alert in new.alerts
+    )
 
 
 def test_crests_above_the_columns_fail_unless_they_are_allowed(loads):

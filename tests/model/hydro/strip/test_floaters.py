@@ -114,7 +114,7 @@ def test_floater_rises_with_the_water_and_a_current_needs_drag(tmp_path):
 def test_tapered_member_that_hydrodyn_reverses(tmp_path):
     tapered = {"NPropSetsCyl": ["1 9.4 0.1", "2 9.03 0.1"], "NMembers": ["1 2 1 2 1 1 0 1 1 1 F"]}
     results = fowtio.run_study(cases.write_deck(tmp_path, cases.SPAR | tapered, WaveMod=0))
-    assert "exchanges the sections" in warnings(results)["tapered_member"]
+    assert "exchanges their sections" in warnings(results)["tapered_member"]
 
 
 @pytest.mark.parametrize(
