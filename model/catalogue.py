@@ -494,6 +494,8 @@ _HYDRO_DEFINITIONS = (  # the old names are those up to OpenFAST 2.5
 )
 HYDRO_LOADS = {six[0].place: tuple(c.name for c in six) for six in _HYDRO_DEFINITIONS}
 """The six channels of the total load of the water, and of each load on a potential-flow body."""
+OF_MOTION = (*HYDRO_LOADS[RADIATION], *HYDRO_LOADS[HYDROSTATICS])
+"""The channels of the loads that follow from the motion alone."""
 CHANNELS = {channel.name: channel for channel in chain(_DEFINITIONS, *_HYDRO_DEFINITIONS)}
 """The channels with fixed names. `definition` also knows those with a number or a height."""
 
@@ -554,10 +556,13 @@ def channel_index(name: str, names: Sequence[str]) -> int:
         patterns = filter(None, (re.escape(known), definition(known).aliases))
         if any(re.fullmatch(pattern, str(name), re.IGNORECASE) for pattern in patterns):
             return k
-    if name in CHANNELS:
-        raise KeyError(
-            f"these results lack {name}; it is an optional channel or one of the resultants"
-        )
+    if known_channel := CHANNELS.get(name):
+        hint = "the option AllComponents or a rotor with blades may add it"
+        if known_channel.location is Location.HYDRODYNAMICS:
+            hint = "analyse model.with_hydro_loads(True), or set HydroLoads in the study"
+        elif known_channel.components:
+            hint = "it is one of the resultants"
+        raise KeyError(f"these results lack {name}; {hint}")
     raise KeyError(f"no channel {name}; {suggestion(name, names)}")
 
 

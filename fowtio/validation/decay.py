@@ -119,7 +119,10 @@ class DecayComparison:
     @property
     def evidence(self) -> Case:
         """What the verdict depends on."""
-        return Case(self.reference.title, self.use, self.checks, self.findings)
+        title = self.reference.title
+        if self.wind_speed:  # the state of the rotor decides the damping
+            title += f" ({self.case.name}{'' if self.case.parked else ', operating'})"
+        return Case(title, self.use, self.checks, self.findings)
 
     @reported
     def verdict(self) -> str:

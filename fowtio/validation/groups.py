@@ -177,7 +177,7 @@ def _size(found: _Found) -> float:
 def _remedy(comparison: Compared, check: Check) -> str:
     """Return a sentence on what would settle a check that is inconclusive by its uncertainty."""
     if not isinstance(comparison, Validation) or not isfinite(comparison.duration):
-        return "A record with less noise would settle it."
+        return "A longer record, or one with less noise, would settle it."
     rings = check.sampling.excess > RINGING
     if rings or comparison.kind == MEAN:
         return "The record has not settled; simulate for longer, or start at the mean position."

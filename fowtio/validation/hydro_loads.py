@@ -26,13 +26,19 @@ from fowtio.validation.evaluation import channel_errors
 from fowtio.validation.reference.records import LIMIT, Records
 from fowtio.validation.reference.sample_statistics import pooled_statistics, sample_statistics
 from fowtio.validation.results import ChannelComparison, Validation
-from model.catalogue import FIRST_ORDER, HYDRO_LOADS, HYDROSTATICS, RADIATION, SECOND_ORDER
+from model.catalogue import (
+    FIRST_ORDER,
+    HYDRO_LOADS,
+    HYDROSTATICS,
+    OF_MOTION,
+    RADIATION,
+    SECOND_ORDER,
+)
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import calm
 from model.loads.channels import MOTION_CHANNELS, channel_output_matrix, motion_from_channels
 from model.timeseries.sampling import ratio
 
-OF_MOTION = (*HYDRO_LOADS[RADIATION], *HYDRO_LOADS[HYDROSTATICS])
 _TAPER = 10.0  # s at full scale, in which the motion fades at each end of a record
 _MEMORY = 60.0  # s at full scale, after which the radiated waves have left the hull
 _SUSPECTS = {  # of each load: what it is evaluated in, and what the user should check
@@ -161,18 +167,21 @@ def _checks(channel: ChannelComparison, waveform_error: float) -> Iterator[Check
             )
 
 
+def _failed(comparison: Validation, load: str) -> list[Check]:
+    """Return the failed checks of a load for its recorded cause."""
+    of_load = (check for check in comparison.checks if check.channel in HYDRO_LOADS[load])
+    return [check for check in of_load if check.stage != PREDICTION and check.verdict == FAIL]
+
+
+def differing_loads(comparison: Validation) -> list[str]:
+    """Return the hydrodynamic loads that differ for their recorded causes, such as "radiation"."""
+    return [label for load, (label, _, _) in _SUSPECTS.items() if _failed(comparison, load)]
+
+
 def load_causes(comparisons: Sequence[Validation]) -> Iterator[str]:
-    """Yield two sentences on each hydrodynamic load that differs in its recorded cause."""
+    """Yield two sentences on each of the `differing_loads` of some load cases."""
     for load, (label, cause, suspects) in _SUSPECTS.items():
-        failed = [
-            (comparison, check)
-            for comparison in comparisons
-            for check in comparison.checks
-            if check.channel in HYDRO_LOADS[load]
-            and check.stage != PREDICTION
-            and check.verdict == FAIL
-        ]
-        if failed:
+        if failed := [(c, check) for c in comparisons for check in _failed(c, load)]:
             of_size = [pair for pair in failed if pair[1].quantity == "std"]
             comparison, check = max(of_size or failed, key=lambda pair: importance(*pair))
             yield (

@@ -14,7 +14,7 @@ from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.report.workbook import Numbers
 from fowtio.validation.bands import MAGNITUDE, PHASE
-from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check, worst
+from fowtio.validation.criteria import NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check, worst
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.differences import Compared, case_remark
 from fowtio.validation.replay.record_checks import HINT
@@ -28,6 +28,7 @@ from fowtio.validation.results import (
     Validation,
     verdict_of,
 )
+from model.catalogue import OF_MOTION
 
 _COUNTED = "The lead-in of the replay is omitted."
 
@@ -172,8 +173,9 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
         relevant = [c for c in channel.checks if c.stage == stage and not c.negligible]
         worst_verdict = worst(c.verdict for c in relevant)
         labels = [c.label for c in relevant if c.verdict == worst_verdict]
-        if not relevant:
-            return "negligible"
+        if not relevant:  # radiation and hydrostatics have checks only in the replay
+            has_others = any(c.stage != stage and not c.negligible for c in channel.checks)
+            return NOT_EVALUATED if has_others and channel.name in OF_MOTION else "negligible"
         return (
             f"{worst_verdict}: {', '.join(labels)}"
             if len(labels) < len(relevant)

@@ -66,7 +66,8 @@ def compared(floater: str, planted: str = "") -> Validation:
         for values in wrong.values():
             values[element] *= 1.3
         model = replace(model, hydro=replace(model.hydro, **wrong))
-    reference = Reference(case=CASE.name, files=(RECORDS / f"{floater}_loads.outb",), discard=TRANSIENT)
+    files = (RECORDS / f"{floater}_loads.outb",)
+    reference = Reference(case=CASE.name, files=files, discard=TRANSIENT)
     return fowtio.validate(model, reference, quadratic_drag=False)
 
 

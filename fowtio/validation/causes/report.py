@@ -9,6 +9,7 @@ from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.validation.criteria import RAO
 from fowtio.validation.differences import amount, difference_text, subject_of
+from fowtio.validation.hydro_loads import differing_loads
 from fowtio.validation.results import Cause, Improvement, Validation
 
 UNEXPLAINED = "unexplained"
@@ -34,7 +35,8 @@ def causes_table(comparisons: Sequence[Validation]) -> Table | None:
             finding = _finding(cause)
             rows.append((comparison.title, cause.subject, finding, counts, largest, cause.setting))
         if not comparison.causes:
-            rows.append((comparison.title, "–", UNEXPLAINED, str(comparison.failures), "–", "–"))
+            finding = _without_change(comparison)
+            rows.append((comparison.title, "–", finding, str(comparison.failures), "–", "–"))
     if not rows:
         return None
     note = (
@@ -49,6 +51,12 @@ def causes_table(comparisons: Sequence[Validation]) -> Table | None:
     return Table(
         name="causes", title=title, columns=headings, rows=tuple(rows), note=note, whole=True
     )
+
+
+def _without_change(comparison: Validation) -> str:
+    """Return what is known of the cause of a failure that no change of the study mends."""
+    loads = differing_loads(comparison)
+    return f"the {' and the '.join(loads)} of the model" if loads else UNEXPLAINED
 
 
 def _finding(cause: Cause) -> str:
@@ -122,7 +130,7 @@ def differences_table(comparisons: Sequence[Validation], verdict: str) -> Table 
 def _causes_of(comparison: Validation, channel: str) -> str:
     """Return the changes that mend failed checks of a channel, and the quantities that remain."""
     if comparison.search is None:
-        return "not sought"
+        return _without_change(comparison) if differing_loads(comparison) else "not sought"
     remaining = {c.key: c for c in comparison.checks if (c.channel, c.verdict) == (channel, FAIL)}
     subjects = []
     for cause in comparison.causes:
@@ -134,7 +142,7 @@ def _causes_of(comparison: Validation, channel: str) -> str:
     if subjects and remaining:
         labels = dict.fromkeys(check.label for check in remaining.values())
         subjects.append(f"{', '.join(labels)} {UNEXPLAINED}")
-    return "; ".join(subjects) or UNEXPLAINED
+    return "; ".join(subjects) or _without_change(comparison)
 
 
 def summary(comparisons: Sequence[Validation]) -> list[str]:
@@ -145,7 +153,7 @@ def summary(comparisons: Sequence[Validation]) -> list[str]:
         established = [cause for cause in comparison.causes if cause.established]
         for cause in established:
             by_subject.setdefault(cause.subject, {})[comparison.title] = cause
-        if not established:
+        if not established and not differing_loads(comparison):
             unexplained.append(comparison)
     sentences = []
     for subject, by_case in by_subject.items():
