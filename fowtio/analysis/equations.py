@@ -14,6 +14,7 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.environment.current import Current, current_velocity
+from model.hydro.coefficients import without_members
 from model.hydro.drag.elements import steady_drag, steady_drag_stiffness
 from model.loads.water import HydroLoads
 from model.mooring.network import at_water_level
@@ -147,17 +148,17 @@ def hydro_loads(model: Model, system: System, mean: MeanPosition) -> HydroLoads:
     if system.current is not None:
         parts.append(_steady_current(model, system.current))
     source = model.source
-    if source is not None and (dry := source.stated_body("platform")) is not None:
+    if source is not None and source.platforms is not None:
         heel = system.linear_turbine.heel
         whole, without = (
-            platform_contribution(body, model.gravity, "", heel)
-            for body in (source.original.platform, dry)
+            platform_contribution(body, model.gravity, "", heel) for body in source.platforms
         )
         terms = ("mass", "stiffness", "force")
         parts.append(replace(whole, **{k: getattr(whole, k) - getattr(without, k) for k in terms}))
 
     points = source.body_points if source is not None else [np.zeros(3)]
-    has_one_body = len(points) == 1 and np.any(system.hydro.radiation_damping)
+    body = without_members(system.hydro)
+    has_one_body = len(points) == 1 and bool(body.volume or np.any(body.radiation_damping))
     parts = [widen(part, PLATFORM_DOFS) for part in parts]
     return HydroLoads(system, mean, parts, points[0] if has_one_body else None)
 

@@ -167,6 +167,10 @@ class Provenance(StudyProvenance, Protocol):
         """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
 
     @property
+    def platforms(self) -> tuple[RigidBody, RigidBody] | None:
+        """ElastoDyn's platform with and without the masses that HydroDyn adds."""
+
+    @property
     def body_points(self) -> list[NDArray]:
         """The reference points (3,) of the potential-flow bodies [m]."""
 

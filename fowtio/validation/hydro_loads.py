@@ -20,7 +20,7 @@ from fowtio.formats.series.channels import ChannelFinding, find_channel
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.record import channel_names
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import PREDICTION, REPLAY, WAVEFORM, Check
+from fowtio.validation.criteria import MOTIONS, PREDICTION, REPLAY, WAVEFORM, Check
 from fowtio.validation.differences import difference_text, importance
 from fowtio.validation.evaluation import channel_errors
 from fowtio.validation.reference.records import LIMIT, Records
@@ -33,6 +33,7 @@ from model.catalogue import (
     OF_MOTION,
     RADIATION,
     SECOND_ORDER,
+    WAVE_EXCITATION,
 )
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import calm
@@ -41,9 +42,12 @@ from model.timeseries.sampling import ratio
 
 _TAPER = 10.0  # s at full scale, in which the motion fades at each end of a record
 _MEMORY = 60.0  # s at full scale, after which the radiated waves have left the hull
+# A tenth of the buoyancy would change the draft by metres, so its mean has less tolerance.
+_BUOYANCY, _BUOYANCY_SHARE = "B1HdSFzi", 0.1
 _SUSPECTS = {  # of each load: what it is evaluated in, and what the user should check
     FIRST_ORDER: ("wave excitation", "waves", "the excitation coefficients and the wave heading"),
     SECOND_ORDER: ("second-order wave excitation", "waves", "the QTF and its frequency limits"),
+    WAVE_EXCITATION: ("wave excitation", "waves", "the excitation coefficients and the QTF"),
     RADIATION: ("radiation", "motion", "the added mass and the radiation damping"),
     HYDROSTATICS: ("hydrostatics", "motion", "the hydrostatic stiffness and the displaced volume"),
 }
@@ -76,6 +80,8 @@ def in_recorded_motion(
     reason = ""
     if min(len(channels[kept]) for channels in records.channels) < 2 * taper:
         reason = "the records are too short"
+    elif locked := [lack.part for lack in records.lacking if lack.group == MOTIONS]:
+        reason = f"the model lacks {', '.join(locked)}"
     elif lacking := _lacking_motions(prediction, records, names):
         reason = f"the records lack {', '.join(lacking)}"
     if reason:
@@ -157,18 +163,23 @@ def _checks(channel: ChannelComparison, waveform_error: float) -> Iterator[Check
     errors = {"mean": channel.mean_error, "std": channel.std_error, WAVEFORM: waveform_error}
     for quantity, error in errors.items():
         if like := predicted.get("mean" if quantity == "mean" else "std"):
+            tolerance = channel.tolerance.allowed(quantity)
+            if tolerance and (channel.name, quantity) == (_BUOYANCY, "mean"):
+                tolerance *= _BUOYANCY_SHARE
             yield Check(
                 stage=REPLAY,
                 channel=channel.name,
                 quantity=quantity,
                 error=error,
-                tolerance=channel.tolerance.allowed(quantity),
+                tolerance=tolerance,
                 negligible=like.negligible,
             )
 
 
 def _failed(comparison: Validation, load: str) -> list[Check]:
     """Return the failed checks of a load for its recorded cause."""
+    if load == WAVE_EXCITATION and any(_failed(comparison, o) for o in (FIRST_ORDER, SECOND_ORDER)):
+        return []  # its two parts say more than their sum
     of_load = (check for check in comparison.checks if check.channel in HYDRO_LOADS[load])
     return [check for check in of_load if check.stage != PREDICTION and check.verdict == FAIL]
 

@@ -90,7 +90,7 @@ def main() -> None:
         for load in HYDRO_LOADS:
             if errors := largest_errors(comparison, load):
                 quantities = "std", "mean", WAVEFORM
-                cells = (f"{100 * errors[q]:+.1f}" if q in errors else "–" for q in quantities)
+                cells = (f"{100 * errors[q]:+z.1f}" if q in errors else "–" for q in quantities)
                 print(f"| {floater} | {load.lower()} | {' | '.join(cells)} |".replace(" -", " −"))
     print("\n| 30 % too large | verdict | the first page says |\n|---|---|---|")
     for planted in PLANTED:

@@ -90,7 +90,7 @@ def main() -> None:
     for floater in UA_MOD:
         for name, row in equivalent_loads(floater).iterrows():
             values = " | ".join(f"{value / 1e6:.3g}" for value in row)
-            error = f"{row['run'] / row['unsteady'] - 1:+.0%}".replace("-", "−").replace("%", " %")
+            error = f"{row['run'] / row['unsteady'] - 1:+z.0%}".replace("-", "−").replace("%", " %")
             print(f"| {floater} | {name} | {values} | {error} |")
 
 

@@ -57,6 +57,11 @@ def build_farm(study: Study | str | Path) -> Farm:
     layout = study.farm
     if layout is None:
         raise ModelError(f"{study.path} has no table FLOATERS; use fowtio.build")
+    if study.options.extras.hydro_loads:
+        raise ModelError(
+            f"{study.path}: HydroLoads are not available for a farm. Remove that line, or analyse"
+            " one floater by itself"
+        )
 
     # A floater has its own OpenFAST deck (.fst), or else that of the study. Floaters with the same
     # deck share one model. `layout.deck` is the FAST.Farm deck, if the farm comes from one.

@@ -92,6 +92,13 @@ class Source:
         return 0.0 if stiffness is None else stiffness
 
     @property
+    def platforms(self) -> tuple[RigidBody, RigidBody] | None:
+        """ElastoDyn's platform with and without the ballast and the marine growth of HydroDyn."""
+        if self.modules is None or (elastodyn := self.modules.elastodyn) is None:
+            return None
+        return elastodyn.structure.platform, elastodyn.own_structure.platform
+
+    @property
     def body_points(self) -> list[NDArray]:
         """The reference points (3,) of HydroDyn's potential-flow bodies, or else the origin [m]."""
         bodies = self.hydrodyn.bodies if self.hydrodyn else ()

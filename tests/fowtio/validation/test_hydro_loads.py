@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.study.references import Reference
-from fowtio.validation.hydro_loads import load_causes
+from fowtio.validation.hydro_loads import differing_loads, load_causes
 from model.catalogue import (
     FIRST_ORDER,
     HYDRO_LOADS,
@@ -17,6 +17,8 @@ from model.catalogue import (
     TOTAL_LOAD,
 )
 from validation.scripts import hydro_loads as script
+
+OC4_RECORD = script.RECORDS / "oc4_loads.outb"
 
 pytestmark = pytest.mark.extended
 
@@ -51,7 +53,7 @@ def compared_with(series):
 
 
 def test_old_names_are_understood_and_a_missing_motion_is_stated():
-    series = fowtio.read_timeseries(script.RECORDS / "oc4_loads.outb")
+    series = fowtio.read_timeseries(OC4_RECORD)
     old = {"B1RdtFzi": "RdtnFzi", "B1HdSMyi": "HdrStcMyi", "B1WvsF1xi": "WavesF1xi"}
     names = [old.get(name, name).replace("PtfmHeave", "Other") for name in series.names]
     comparison = compared_with(replace(series, names=tuple(names)))
@@ -90,3 +92,19 @@ def test_a_fixed_hull_has_the_wave_force_of_its_table(oc4_folder):
     expected = hydro.excitation[np.abs(hydro.heading).argmin(), k, 0]
     assert complex(rao) == pytest.approx(expected, rel=1e-4)  # single precision
     assert result.statistics["B1RdtFxi"].std == 0
+
+
+def test_a_wrong_displaced_volume_is_named():
+    model = fowtio.build(script.study_of("oc4")).scaled("hydro.volume", 1.03)
+    reference = Reference(case=script.CASE.name, files=(OC4_RECORD,), discard=script.TRANSIENT)
+    assert differing_loads(fowtio.validate(model, reference, quadratic_drag=False)) == [
+        "hydrostatics"
+    ]
+
+
+def test_the_coefficients_are_not_blamed_for_a_motion_that_the_model_lacks():
+    model = fowtio.build(replace(script.study_of("oc4"), dofs=("surge", "heave", "pitch")))
+    reference = Reference(case=script.CASE.name, files=(OC4_RECORD,), discard=script.TRANSIENT)
+    comparison = fowtio.validate(model, reference, quadratic_drag=False)
+    assert comparison.verdict != "pass"
+    assert not differing_loads(comparison)
