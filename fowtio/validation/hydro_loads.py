@@ -40,7 +40,9 @@ from model.dynamics.excitation import calm
 from model.loads.channels import MOTION_CHANNELS, channel_output_matrix, motion_from_channels
 from model.timeseries.sampling import ratio
 
-_TAPER = 10.0  # s at full scale, in which the motion fades at each end of a record
+_ROTATIONS = PLATFORM_DOFS[3:]
+_MARGIN = 10.0  # s at full scale at the end of a record, which a filter cannot evaluate
+_NOISE = 0.03  # of σ of a load; that much may be due to the noise of the recorded motion
 _MEMORY = 60.0  # s at full scale, after which the radiated waves have left the hull
 # A tenth of the buoyancy would change the draft by metres, so its mean has less tolerance.
 _BUOYANCY, _BUOYANCY_SHARE = "B1HdSFzi", 0.1
@@ -74,11 +76,11 @@ def in_recorded_motion(
     names = [name for name in records.names if name in OF_MOTION]
     if not names:
         return comparison
-    taper = round(_TAPER * records.time_scale / records.step)
-    start = max(records.start, taper + round(_MEMORY * records.time_scale / records.step))
-    kept = slice(start, -taper)
+    margin = round(_MARGIN * records.time_scale / records.step)
+    start = max(records.start, round(_MEMORY * records.time_scale / records.step))
+    kept = slice(start, -margin)
     reason = ""
-    if min(len(channels[kept]) for channels in records.channels) < 2 * taper:
+    if min(len(channels[kept]) for channels in records.channels) < 2 * margin:
         reason = "the records are too short"
     elif locked := [lack.part for lack in records.lacking if lack.group == MOTIONS]:
         reason = f"the model lacks {', '.join(locked)}"
@@ -91,8 +93,8 @@ def in_recorded_motion(
         return replace(comparison, channels=tuple(channels), findings=findings)
 
     columns = [records.names.index(name) for name in names]
-    recorded = [channels[kept][:, columns] for channels in records.channels]
-    computed = [_loads(prediction, records, y, names, taper)[kept] for y in records.channels]
+    pairs = [_loads(prediction, records, channels, names) for channels in records.channels]
+    computed, recorded = ([series[kept] for series in side] for side in zip(*pairs, strict=True))
     ours, theirs = (
         pooled_statistics([sample_statistics(y, records.step, names) for y in side], names)
         for side in (computed, recorded)
@@ -127,31 +129,84 @@ def _lacking_motions(
 
 
 def _loads(
-    prediction: LoadCaseResult,
-    records: Records,
-    channels: np.ndarray,
-    names: Sequence[str],
-    taper: int,
-) -> np.ndarray:
-    """Return the model's loads (samples, names) in the motion of one record (samples, channels).
-
-    The motion fades in the first and last `taper` samples, where the loads are therefore wrong.
-    """
+    prediction: LoadCaseResult, records: Records, channels: np.ndarray, names: Sequence[str]
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return loads (samples, names) of the model in the motion of a record, and of that record."""
     point = prediction.point
-    loads = point.outputs.select(names)
-    motions = (*records.names, *(constant.name for constant in records.at_rest))
-    to_dofs = motion_from_channels(point.outputs, point.system.dofs, motions)
-    means = np.append(channels.mean(axis=0), [constant.mean for constant in records.at_rest])
-    offset = to_dofs @ (means - point.outputs.select(motions).mean)
+    dofs = point.system.dofs
+    series = dict(zip(records.names, channels.T, strict=True))
+    series |= {channel.name: np.full(len(channels), channel.mean) for channel in records.at_rest}
+    from_mean = np.column_stack(list(series.values())) - point.outputs.select(list(series)).mean
+    motion = from_mean @ motion_from_channels(point.outputs, dofs, list(series)).T
 
-    count = len(channels)
-    window = scipy.signal.windows.tukey(count, 2 * taper / count)[:, None]
-    motion = window * (channels - channels.mean(axis=0)) @ to_dofs[:, : channels.shape[1]].T
-    omega = 2 * np.pi * np.fft.rfftfreq(count, records.step)
+    # HydroDyn applies the radiation of the upright hull to the angular velocity in fixed axes.
+    radiating = motion.copy()
+    for dof, angle in zip(_ROTATIONS, _integrated_angular_velocity(series).T, strict=True):
+        if dof in dofs:
+            radiating[:, dofs.index(dof)] = angle
+
+    pairs = [
+        _load(
+            prediction,
+            name,
+            radiating if name in HYDRO_LOADS[RADIATION] else motion,
+            series[name],
+            records.step,
+        )
+        for name in names
+    ]
+    computed, recorded = np.transpose(pairs, (1, 2, 0))
+    return computed, recorded
+
+
+def _integrated_angular_velocity(series: dict[str, np.ndarray]) -> np.ndarray:
+    """Return the integral (samples, 3) [rad] of the recorded angular velocity in fixed axes."""
+    absent = np.zeros_like(next(iter(series.values())))
+    roll, pitch, yaw = (series.get(MOTION_CHANNELS[dof][0], absent) for dof in _ROTATIONS)
+    axes = scipy.spatial.transform.Rotation.from_euler("ZYX", np.column_stack([yaw, pitch, roll]))
+    steps = (axes[1:] * axes[:-1].inv()).as_rotvec()
+    return np.cumsum(np.vstack([np.zeros(3), steps]), axis=0)
+
+
+def _load(
+    prediction: LoadCaseResult, name: str, motion: np.ndarray, recorded: np.ndarray, step: float
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return a load of the model in a motion (samples, dofs) about its mean, and the recorded load.
+
+    Both loads pass through the same low-pass filter, because the added mass would turn the
+    rounding errors of a recorded position into large forces.
+    """
+    # Without the line between its ends, a series continues smoothly as its own negative image.
+    series = np.column_stack([motion, recorded])
+    line = np.linspace(series[0], series[-1], len(series))
+    rest = series - line
+    amplitudes = np.fft.rfft(np.vstack([rest, -rest[-2:0:-1]]), axis=0)
+    of_motion, of_load = amplitudes[:, :-1], amplitudes[:, -1]
+    omega = 2 * np.pi * np.fft.rfftfreq(2 * len(rest) - 2, step)
     omega[0] = omega[1] / 1000  # frequencies must be positive
+
+    load = prediction.point.outputs.select([name])
     no_waves = replace(prediction.response, excitation=calm(omega, []), terms={})
-    amplitudes = channel_output_matrix(loads, no_waves) @ np.fft.rfft(motion, axis=0)[..., None]
-    return loads.mean + loads.position @ offset + np.fft.irfft(amplitudes[..., 0], count, axis=0)
+    gain = channel_output_matrix(load, no_waves)[:, 0]
+    low_pass = _low_pass(omega, gain, of_motion, of_load)
+    spectra = low_pass * np.array([(gain * of_motion).sum(axis=1), of_load])
+    ours, theirs = np.fft.irfft(spectra)[:, : len(rest)]
+    return ours + load.mean + line[:, :-1] @ load.position[0], theirs + line[:, -1]
+
+
+def _low_pass(
+    omega: np.ndarray, gain: np.ndarray, motion: np.ndarray, load: np.ndarray
+) -> np.ndarray:
+    """Return the widest filter (frequencies,) that keeps the noise below `_NOISE` of a load.
+
+    `motion` (frequencies, dofs) and `load` are recorded Fourier amplitudes, and `gain` turns a
+    motion into a load. The noise is white, and shows at the highest frequencies.
+    """
+    noise = np.mean(np.abs(motion[-len(omega) // 3 :]) ** 2, axis=0)
+    of_noise = np.cumsum(np.abs(gain) ** 2 @ noise)
+    is_clean = of_noise <= _NOISE**2 * np.cumsum(np.abs(load) ** 2)
+    cut_off = omega[is_clean].max(initial=omega[1])
+    return 1 / (1 + (omega / cut_off) ** 8)  # Butterworth's, forwards and backwards
 
 
 def _checks(channel: ChannelComparison, waveform_error: float) -> Iterator[Check]:

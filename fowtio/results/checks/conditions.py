@@ -463,7 +463,11 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("rotor", "operation", "Check the rotor table and the values beside it.")
+@check(
+    "rotor",
+    "operation",
+    "Check the rotor's radius and table, and the rated values of the controller.",
+)
 def _operation(model: Model) -> Iterator[Finding]:
     """Report an implausible fine pitch, rated power, rotor speed or rotor table.
 

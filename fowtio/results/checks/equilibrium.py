@@ -232,8 +232,8 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "damping",
-    "If this motion is large, check the damping of the hull and, in operation, the controller's"
-    " gains and floating feedback.",
+    "Check the damping of the hull (AddBLin and the radiation damping). For an operating turbine,"
+    " check the controller's gains and floating feedback too.",
 )
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report modes of platform and tower whose damping without drag is negative or very high.
@@ -262,8 +262,9 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
                 severity = WARNING if ratio < -0.01 and name not in ("surge", "sway") else INFO
             yield Finding(
                 f"negative_in_{name}",
-                f"{dof_label(name)} is unstable {where} until the drag of the hull limits it."
-                f" Without drag, its damping is {100 * ratio:.1f} % of critical.{cause}",
+                f"{dof_label(name)} oscillates by itself {where}, until the drag of the hull limits"
+                f" the amplitude. Without drag, its damping is {100 * ratio:.1f} % of"
+                f" critical.{cause}",
                 severity=severity,
                 size=-ratio,
                 remedy=STALL_REMEDY if stall_drives(point, name) else None,

@@ -230,7 +230,7 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             )
 
 
-@check("loads", "light_damping", "Simulate the load case with several seeds.")
+@check("loads", "light_damping", "Vary the damping of this mode, and compare the results.")
 def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report the resonance at which slightly more damping would reduce σ of a design channel most.
 
@@ -263,8 +263,8 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
             "resonance",
             f"The standard deviation of the {channel_phrase(name)} in {item.case.name!r} is"
             f" uncertain by {100 * change:.0f} %. It depends on a resonance at"
-            f" {natural / 2 / np.pi:.3g} Hz whose damping is only {100 * ratio:.2g} % of critical,"
-            f" and a damping is not known to better than {100 * DAMPING_MARGIN:g} % of critical.",
+            f" {natural / 2 / np.pi:.3g} Hz whose damping is only {100 * ratio:.2g} % of critical."
+            f" The real damping can easily be {100 * DAMPING_MARGIN:g} % of critical higher.",
             effect=change,
             channels=[name],
         )

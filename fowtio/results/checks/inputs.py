@@ -110,7 +110,7 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
         inputs_of_effect = [entry for entry in entries if not entry.of]
         message = f"{start}: {_listed(inputs_of_effect)}. {effect}"
         if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
-            message += f" Their parameters are ignored too: {', '.join(parameters)}."
+            message += f" These related inputs are ignored too: {', '.join(parameters)}."
         yield Alert(
             severity=WARNING,
             code=own_code or code,

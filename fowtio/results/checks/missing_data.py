@@ -189,9 +189,9 @@ def _drift_covers_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]
         yield Finding(
             "mean_drift",
             f"The mean offset in {item.case.name!r} is an estimated {offset:.2g} m too small, and"
-            " the slow drift is too small too. The second-order forces reach from"
-            f" {drift.omega[0]:.3g} to {drift.omega[-1]:.3g} rad/s, and other waves cause no"
-            " drift.",
+            " the slow drift is too small too. The file of second-order forces covers only"
+            f" {drift.omega[0]:.3g} to {drift.omega[-1]:.3g} rad/s, so the drift force of other"
+            " waves is missing.",
             effect=effect,
             channels=COMPONENTS[OFFSET],
         )

@@ -219,9 +219,10 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             origin = f"which is taken as {_SHUTDOWN:g} times the rated speed"
         yield Finding(
             "shutdown",
-            f"The loads of {item.case.name!r} lack a likely shutdown. The rotor is expected to"
+            f"The turbine would probably shut down in {item.case.name!r}, and the loads of a"
+            " shutdown are not included. The rotor is expected to"
             f" reach {highest * rpm:.3g} rpm, or {highest / rated:.2f} times its rated speed. The"
-            f" turbine would shut down at {limit * rpm:.3g} rpm, {origin}.",
+            f" limit is {limit * rpm:.3g} rpm, {origin}.",
             size=highest,
         )
 

@@ -60,9 +60,9 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 @check(
     "point",
     "open_loop",
-    "For a closed loop, name the controller (ControllerFile). The loop also needs ElastoDyn's file"
-    " (EDFile), or linearisations with a free generator. With a RotorTable, set"
-    " GenericController to True.",
+    "If the study has a RotorTable, set GenericController to True. Otherwise name the controller"
+    " (ControllerFile), and give either ElastoDyn's file (EDFile) or linearisations with a free"
+    " generator.",
 )
 def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report an operating rotor whose speed and blade pitch are held, without a controller.

@@ -106,7 +106,7 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
         yield Finding(
             "tilt_sign",
             f"{consequence} the rotor tilts towards the tower. OverHang and ShftTilt have"
-            " different signs, but both are negative for upwind rotors.",
+            " different signs. For an upwind rotor, both must be negative.",
         )
     for name, angle in (("tilt", rotor.tilt), ("cone", rotor.cone)):
         if abs(np.degrees(angle)) > 15:

@@ -256,8 +256,8 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
             severity=WARNING,
             code="azimuths",
             kind="periodic_terms",
-            message=f"The turbine's matrices can be wrong, because {what}. Their average over the"
-            " azimuth then retains periodic terms.",
+            message=f"The frequencies and damping of tower and rotor can be wrong, because {what}."
+            " The average of the linearisations then retains terms that vary with the azimuth.",
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
             files=(files.name,),
             size=periodic_part,

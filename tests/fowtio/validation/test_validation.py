@@ -166,9 +166,7 @@ def test_too_little_response_is_seen(oc4, side):
     found = compare(oc4, [made(side, 1, gain=1.1), made(side, 2, gain=1.1)])
     for c in found.channels:
         assert c.std_error_same_waves == pytest.approx(1 / 1.1 - 1, abs=2e-3)
-        # Surge and tensions have few cycles, whose replay is uncertain by 5 %.
-        is_slow = c.name == "PtfmSurge" or c.name.startswith("T[")
-        assert c.std_verdict == ("inconclusive" if is_slow else "fail")
+        assert c.std_verdict == "fail"
     assert found.verdict == "fail"
 
 
@@ -457,4 +455,4 @@ def test_the_prediction_is_that_of_analyse_and_follows_the_raos(oc4, good):
             getattr(expected, "equivalent_range" if name == "equivalent" else name)
         )
     assert [t.name for t in found.tables[:2]] == ["validation_rao", "validation_prediction"]
-    assert found.replay.from_reference == ("the wave spectrum",)
+    assert found.replay.from_reference == ("the wave elevation",)
