@@ -31,12 +31,11 @@ import re
 import secrets
 import shutil
 import stat
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from io import BytesIO
 from pathlib import Path
 from typing import Any, BinaryIO
-from zipfile import ZipFile
 
 from fowtio.errors import FileInUseError, OutputError
 
@@ -56,6 +55,7 @@ _UNSAFE = re.compile(
     r"|^(?=(con|prn|aux|nul|com\d|lpt\d) *(\.|$))",  # device names of Windows
     re.IGNORECASE,
 )
+_DIGEST_BYTES = 32  # of SHA-256
 
 
 def safe_name(name: str) -> str:
@@ -475,13 +475,29 @@ def slug(text: str) -> str:
     return re.sub(r"[^A-Za-z0-9]+", "_", text).strip("_").lower() or "unnamed"
 
 
-def stored_arrays(file: Path) -> dict[str, Any] | None:
-    """Return the arrays of an .npz file; None if it is missing or damaged."""
+def store_arrays(file: Path, arrays: Mapping[str, Any]) -> int:
+    """Write arrays as an .npz file that ends with its SHA-256, and return its size in bytes."""
     import numpy as np  # the command line starts without it
 
+    stream = BytesIO()
+    np.savez(stream, **arrays)
+    content = stream.getvalue()
+    write_file(file, content + hashlib.sha256(content).digest())
+    return len(content)
+
+
+def stored_arrays(file: Path) -> dict[str, Any] | None:
+    """Return the arrays of `store_arrays`; None if the file is missing or has changed."""
+    import numpy as np
+
     try:
-        with ZipFile(file) as archive:  # only a member that is read to its end is verified
-            members = {name: archive.read(name) for name in archive.namelist()}
-        return {name.removesuffix(".npy"): np.load(BytesIO(data)) for name, data in members.items()}
+        stored = file.read_bytes() if file.is_file() else b""
+        content, checksum = stored[:-_DIGEST_BYTES], stored[-_DIGEST_BYTES:]
+        if hashlib.sha256(content).digest() != checksum:
+            return None
+        with np.load(BytesIO(content)) as arrays:
+            # Only a forged file has compressed members, which could unpack to any size.
+            is_compressed = any(member.compress_type for member in arrays.zip.infolist())
+            return None if is_compressed else dict(arrays)
     except Exception:  # the parsers of the archive and of its headers raise many kinds
         return None

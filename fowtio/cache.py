@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import atexit
 import hashlib
-import io
 import json
 import os
 import sys
@@ -18,17 +17,18 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import fields, is_dataclass
 from functools import cache
+from importlib import metadata
 from pathlib import Path
 from typing import Any, TypeVar
 
-import numba
 import numpy as np
 import platformdirs
 import scipy
 
-from fowtio.atomic import remove_file, stored_arrays, write_file
+from fowtio.atomic import remove_file, store_arrays, stored_arrays, write_file
 from fowtio.errors import OutputError
-from model.compiled import cache_locators
+from fowtio.lazy import imported
+from model.compiled import hooks
 from model.reuse import read_only
 from model.values import fingerprint
 
@@ -58,14 +58,16 @@ def _cache_compiled(dispatcher: Any) -> None:
     """
     source = Path(dispatcher.py_func.__code__.co_filename)
     installed = source.with_name("__pycache__")
-    settings: Any = numba.config
-    chosen = settings.CACHE_DIR
+    settings = imported("numba").config
+    before = settings.CACHE_DIR
+    # Numba's own setting may come from a file in the working folder, and a cache holds pickles.
+    chosen = os.environ.get("NUMBA_CACHE_DIR", "")
     is_moved = not is_writable(Path(chosen or installed))
     try:
         settings.CACHE_DIR = str(cache_folder() / "compiled") if is_moved else chosen
         dispatcher.enable_caching()
     finally:
-        settings.CACHE_DIR = chosen
+        settings.CACHE_DIR = before
 
     folder, pattern = Path(dispatcher.stats.cache_path), f"{source.stem}.{dispatcher.__name__}-*"
     with suppress(OSError, OutputError):
@@ -98,7 +100,7 @@ def is_writable(folder: Path) -> bool:
     return existing.is_dir() and os.access(existing, os.W_OK)
 
 
-cache_locators.insert(0, _cache_compiled)
+hooks.import_library, hooks.enable_cache = imported, _cache_compiled
 
 
 @contextmanager
@@ -181,7 +183,9 @@ def forget(kind: str | None = None) -> None:
 
 @cache
 def _code_version() -> bytes:
-    digest = hashlib.sha256(repr([m.__version__ for m in (np, scipy, numba)]).encode())
+    digest = hashlib.sha256(
+        repr([np.__version__, scipy.__version__, metadata.version("numba")]).encode()
+    )
     for package in _PACKAGES:
         for path in sorted(Path(sys.modules[package].__path__[0]).rglob("*.py")):
             digest.update(path.read_bytes())
@@ -192,14 +196,11 @@ def _write(path: Path, value: object) -> None:
     """Store a value, and delete the oldest files of its folder beyond `MAX_BYTES`."""
     arrays: dict[str, Any] = {}
     structure = json.dumps(_encoded(value, arrays))
-    stream = io.BytesIO()
-    np.savez(stream, structure=structure.encode(), **arrays)
-    content = stream.getbuffer()
-    write_file(path, content)
+    size = store_arrays(path, {"structure": structure.encode(), **arrays})
 
     # The first value that a process writes also starts a check.
     limit = _size_limit()
-    _unchecked_bytes[path.parent] = _unchecked_bytes.get(path.parent, np.inf) + len(content)
+    _unchecked_bytes[path.parent] = _unchecked_bytes.get(path.parent, np.inf) + size
     if _unchecked_bytes[path.parent] > _BETWEEN_CHECKS * limit:
         _unchecked_bytes[path.parent] = 0
         _delete_oldest(path.parent, limit)

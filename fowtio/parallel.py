@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -13,11 +14,11 @@ from threading import current_thread, main_thread
 from typing import Any, TypeVar
 
 import numpy as np
-from joblib import Parallel, cpu_count, delayed, parallel_config
 from threadpoolctl import threadpool_limits
 
-from fowtio.atomic import atomic_file, path_inside, stored_arrays, write_file
+from fowtio.atomic import path_inside, store_arrays, stored_arrays, write_file
 from fowtio.errors import ModelError, install_hint
+from fowtio.lazy import joblib
 from fowtio.progress import ProgressBar, log, prefixed
 
 _MOST_THREADS = 4  # more would wait for Python between the calls of compiled code
@@ -37,7 +38,7 @@ def in_threads(compute: Callable[[Item], Result], items: Iterable[Item]) -> list
     if is_worker or len(items) < 2:
         return [compute(item) for item in items]
 
-    pool = ThreadPoolExecutor(min(cpu_count(), _MOST_THREADS))
+    pool = ThreadPoolExecutor(min(joblib.cpu_count(), _MOST_THREADS))
     try:
         # Each thread keeps the caller's settings, such as the prefix of its messages.
         futures = [pool.submit(copy_context().run, compute, item) for item in items]
@@ -69,16 +70,32 @@ def workers(
     if jobs == 0:
         raise ModelError("the number of jobs is 0; expected 1 or more")
     if cluster is not None:
-        with _dask_client(cluster), parallel_config("dask"):
+        with _dask_client(cluster), joblib.parallel_config("dask"):
             yield run_tasks
     elif threads:
-        with threadpool_limits(1), parallel_config("threading", n_jobs=jobs):
+        with threadpool_limits(1), joblib.parallel_config("threading", n_jobs=jobs):
             yield run_tasks
     else:
         # joblib replaces a worker that was idle or has grown, and loses no task by that.
         warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
-        with parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
+        with _safe_path(), joblib.parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
             yield run_tasks
+
+
+@contextmanager
+def _safe_path() -> Iterator[None]:
+    """Keep the Python processes that start in a block from importing from the working folder.
+
+    Workers start with `python -m`, which would prefer the modules of a stranger's deck.
+    """
+    name = "PYTHONSAFEPATH"
+    before = os.environ.get(name)
+    os.environ[name] = "1"
+    try:
+        yield
+    finally:
+        os.environ.pop(name, None)
+        os.environ.update({} if before is None else {name: before})
 
 
 def run_tasks(
@@ -118,8 +135,8 @@ def run_tasks(
     done = sum(counts) - sum(counts[k] for k in pending)
     bar = ProgressBar(message, done, sum(counts), sum(efforts[k] for k in pending))
 
-    work = (delayed(_run_task)(k, function, tasks[k]) for k in pending)
-    finished = Parallel(return_as="generator_unordered")(work)
+    work = (joblib.delayed(_run_task)(k, function, tasks[k]) for k in pending)
+    finished = joblib.Parallel(return_as="generator_unordered")(work)
     while True:
         if message:
             log.info(str(bar) if sizes else message % (bar.done, bar.total))
@@ -132,8 +149,7 @@ def run_tasks(
         if (file := files[k]) is None:
             results[k] = result
         else:
-            with atomic_file(file) as temporary:
-                np.savez(temporary, **result)
+            store_arrays(file, result)
             results[k] = {name: np.asarray(values) for name, values in result.items()}
 
 

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import os
+import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 _PACKAGE = Path(__file__).resolve().parent
@@ -25,3 +28,17 @@ def _shipped(kind: str, name: str) -> Path:
     if not folder.is_dir():
         raise FileNotFoundError(f"{folder} does not exist; install fowtio again")
     return folder
+
+
+def installed_program(name: str, folders: Sequence[str] | None = None) -> Path | None:
+    """Return an executable in one of the absolute folders of PATH, or of those given.
+
+    Unlike `shutil.which` on Windows, it never looks in the working folder, which may be a deck.
+    """
+    for folder in os.get_exec_path() if folders is None else folders:
+        path = Path(folder, name)
+        if sys.platform == "win32" and not path.suffix:
+            path = path.with_suffix(".exe")
+        if path.is_absolute() and path.is_file() and os.access(path, os.X_OK):
+            return path
+    return None

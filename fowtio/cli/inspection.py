@@ -157,17 +157,14 @@ def _optimisation(path: Path) -> Contents:
 
 def _hull(path: Path) -> Contents:
     """Read a hull file, a mesh or a database plan, and summarise it as (label, text) rows."""
-    import tomllib
 
     from fowtio.design.bem.database import read_plan
+    from fowtio.formats.bounded import parse_toml
     from fowtio.study.hull.file import read_hull
     from fowtio.study.hull.meshes import hull_meshes
 
     if path.suffix.lower() == ".toml":
-        try:
-            data = tomllib.loads("\n".join(read_lines(path)))
-        except tomllib.TOMLDecodeError:
-            data = {}  # read_hull reports the error
+        data = parse_toml(path, "\n".join(read_lines(path)))
         is_plan = data and "kind" not in data and "bem" not in data
         if is_plan:
             plan = read_plan(path)

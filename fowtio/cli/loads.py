@@ -20,6 +20,7 @@ from fowtio.cli.options import (
     option,
     presented,
 )
+from fowtio.lazy import joblib
 from fowtio.report.document import Document
 
 app = typer.Typer()
@@ -219,7 +220,6 @@ def loads(
     The exit status is 3 if a load case has an error, or if the design fails and you have stated a
     limit, the life, the frequency margin, or the strength of tower or members.
     """
-    from joblib import cpu_count
 
     from fowtio.alerts import FAILED
     from fowtio.formats.recording import recording
@@ -240,7 +240,7 @@ def loads(
     from fowtio.study.site import load_site
     from fowtio.study.study_file import load
 
-    jobs = jobs or (cpu_count() if simulate else 1)
+    jobs = jobs or (joblib.cpu_count() if simulate else 1)
     if (plan or bins) and (site is None or cases):
         raise typer.BadParameter("--plan and --bins need --site, without --cases")
     options: dict[str, Any] = {

@@ -17,6 +17,7 @@ from fowtio import __version__
 from fowtio.cli import analysis, design, files, fmu, linearisation, loads, validation
 from fowtio.cli.options import EXIT_CHECK, EXIT_INPUT, EXIT_INTERRUPTED, EXIT_TERMINATED
 from fowtio.errors import CheckError, FowtioError
+from fowtio.lazy import hide_settings
 from fowtio.report.terminal import accept_any_encoding
 
 JOBS = {
@@ -76,6 +77,7 @@ def main() -> None:
     The exit status is 3 for a failed check and 1 for other errors.
     """
     accept_any_encoding()
+    hide_settings()
     _defer_garbage_collection()
     _keep_freed_memory()
     try:

@@ -17,7 +17,6 @@ from typing import Any, Literal, NamedTuple
 from uuid import uuid4
 
 import numpy as np
-import xarray as xr
 from numpy.typing import ArrayLike
 
 from fowtio.alerts import ERROR, FAILED
@@ -31,6 +30,7 @@ from fowtio.cache import forget, memory_cached
 from fowtio.design.floater.variants import HullVariants
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
+from fowtio.lazy import xr
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.verdict.bounds import TOWER_STRESS

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from fowtio.atomic import atomic_file
 from fowtio.formats.text import is_number
-
-if TYPE_CHECKING:
-    import pandas as pd
+from fowtio.lazy import pd
 
 _FORMULA_STARTS = ("=", "+", "-", "@")
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from fowtio.errors import FormatError
+from fowtio.lazy import h5py
 
 _EXPORTS = {
     "HAWC2": "Set data_format to hawc_binary and name the .sel file, or save the channels as CSV"
@@ -22,7 +23,6 @@ def refuse_foreign_hdf5(path: Path, head: bytes) -> None:
 
 
 def _program(path: Path) -> str | None:
-    import h5py
 
     def of_signal(name: str, item: h5py.HLObject) -> str | None:
         # SIMA stores the time axis of each signal as its attributes.

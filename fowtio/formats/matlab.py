@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from scipy.io import savemat
+import scipy
 
 from fowtio.atomic import atomic_file
 
@@ -15,7 +15,7 @@ from fowtio.atomic import atomic_file
 def write_mat(path: Path, variables: Mapping[str, Any]) -> None:
     """Write variables. Mappings become structures, tuples cell arrays, and vectors columns."""
     with atomic_file(path) as temporary:
-        savemat(temporary, _converted(variables), appendmat=False, oned_as="column")
+        scipy.io.savemat(temporary, _converted(variables), appendmat=False, oned_as="column")
 
 
 def _converted(value: Any) -> Any:

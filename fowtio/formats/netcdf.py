@@ -6,10 +6,8 @@ import io
 from pathlib import Path
 from typing import Any
 
-import h5py
-import xarray as xr
-
 from fowtio.atomic import write_file
+from fowtio.lazy import h5py, xr
 
 _ONLY_DIMENSION = "This is a netCDF dimension but not a netCDF variable.{:10}"
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import h5py
 import numpy as np
-import xarray as xr
 from numpy.typing import ArrayLike
 
 from fowtio.errors import FormatError
+from fowtio.formats.bounded import load_dataset
 from fowtio.formats.format import Format, span
 from fowtio.formats.netcdf import write_dataset
+from fowtio.lazy import h5py, xr
 
 COMPLEX = "Re{X e^(+i omega t)}"
 
@@ -44,12 +44,7 @@ def read_results(path: str | Path) -> xr.Dataset:
         The file is not netCDF, or lacks the coordinates case, channel and frequency.
     """
     path = Path(path)
-    try:
-        data = xr.load_dataset(path, engine="h5netcdf")
-    except Exception as error:  # netCDF libraries raise many kinds for a damaged file
-        raise FormatError(
-            path, expected="a netCDF file", found=str(error).splitlines()[0] if str(error) else ""
-        ) from None
+    data = load_dataset(path)
     if not {"case", "channel", "frequency"} <= set(data.coords):
         raise FormatError(
             path,

@@ -37,6 +37,8 @@ def read_bytes(path: str | Path) -> bytes:
     """
     path = Path(path)
     note_file(path)
+    if path.exists() and not (path.is_file() or path.is_dir()):  # it may never end
+        raise FormatError(path, expected="a regular file", found="a device or a pipe")
     try:
         return path.read_bytes()
     except FileNotFoundError:

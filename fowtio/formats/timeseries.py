@@ -8,18 +8,16 @@ from dataclasses import dataclass
 from itertools import compress
 from pathlib import Path
 from textwrap import shorten
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
-from scipy.ndimage import rank_filter
+import scipy
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
+from fowtio.lazy import pd
 from model.catalogue import channel_index
 from model.describe import brief_repr
-
-if TYPE_CHECKING:
-    import pandas as pd
 
 _UNEVEN, _FEWEST_UNEVEN = 0.02, 10  # of the mean time step, and the number of such steps
 _ROUNDED_STEPS = 12  # two in each decade of the times
@@ -74,7 +72,6 @@ class TimeSeries:
         pandas.DataFrame
             `attrs["units"]` holds the unit of every column.
         """
-        import pandas as pd
 
         table = pd.DataFrame(
             self.data, index=pd.Index(self.time, name="Time"), columns=list(self.names)
@@ -242,7 +239,9 @@ def _last_digit(steps: np.ndarray) -> np.ndarray:
     # counts only if it is frequent, so that a missing row is not taken for it.
     jumps = np.abs(np.diff(advances))
     window = max(len(jumps) // 4, 4 * _FEWEST_UNEVEN)
-    return np.minimum(largest, rank_filter(jumps, -_FEWEST_UNEVEN, size=window, mode="constant"))
+    return np.minimum(
+        largest, scipy.ndimage.rank_filter(jumps, -_FEWEST_UNEVEN, size=window, mode="constant")
+    )
 
 
 def describe_series(series: TimeSeries) -> list[tuple[str, str]]:

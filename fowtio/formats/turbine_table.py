@@ -11,7 +11,6 @@ are ignored.
 
 from __future__ import annotations
 
-import json
 import reprlib
 from pathlib import Path
 from typing import Any
@@ -19,6 +18,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError
+from fowtio.formats.bounded import parse_json
 from fowtio.formats.format import Format
 from fowtio.formats.text import read_lines
 from model.conventions import PLATFORM_DOFS
@@ -46,10 +46,7 @@ def read_turbine_table(path: str | Path) -> TurbineTable:
         A key, a number or a shape is wrong.
     """
     path = Path(path)
-    try:
-        data = json.loads("\n".join(read_lines(path)))
-    except json.JSONDecodeError as error:
-        raise FormatError(path, error.lineno, expected="JSON", found=error.msg) from None
+    data = parse_json(path, "\n".join(read_lines(path)))
     if not isinstance(data, dict):
         raise FormatError(path, expected="a JSON object", found=reprlib.repr(data))
     for key, kind, words in (

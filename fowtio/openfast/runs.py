@@ -45,6 +45,7 @@ from fowtio.openfast.turbsim import GRID_POINTS
 from fowtio.openfast.version5 import is_version_5, refuse_fast7, write_version_5
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
+from fowtio.resources import installed_program
 from fowtio.study.building.model import build
 from fowtio.study.building.source import Source, source_of
 from fowtio.study.references import Reference
@@ -469,20 +470,14 @@ def find_program(program: str | Path | None) -> Path:
         It is not there.
     """
     name = str(program or "openfast")
+    folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
     if program is not None and Path(program).is_dir():
-        candidates = [Path(program, "openfast")]
+        name, folders = "openfast", [os.path.abspath(program)]
     elif os.path.dirname(name):
-        candidates = [Path(name)]
-    else:
-        folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
-        candidates = [Path(folder, name) for folder in folders]
-    # On Windows, shutil.which would prefer the working folder, which may be a downloaded deck.
+        name = os.path.abspath(name)
+    if path := installed_program(name, folders):
+        return path
     is_windows = sys.platform == "win32"
-    for path in candidates:
-        if is_windows and not path.suffix:
-            path = path.with_suffix(".exe")
-        if path.is_file() and os.access(path, os.X_OK):
-            return path.absolute()
     where = f"{program}: no such program" if program else "OpenFAST is not on PATH"
     remedy = "Install OpenFAST 5" if is_windows else "Run make openfast in the clone of fowtio"
     raise ModelError(f"{where}. {remedy}, or name it with --program")

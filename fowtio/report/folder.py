@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 from contextlib import suppress
 from dataclasses import replace
@@ -17,8 +16,10 @@ from fowtio.errors import OutputError
 from fowtio.progress import log
 from fowtio.report.document import Document
 from fowtio.report.html import to_html
+from fowtio.report.plot import draw_all
 from fowtio.report.provenance import sha256
 from fowtio.report.workbook import Numbers, write_workbook
+from fowtio.resources import installed_program
 
 BROWSERS = (
     *("chromium", "chromium-browser", "google-chrome", "chrome", "microsoft-edge", "msedge"),
@@ -60,8 +61,6 @@ def write_document(
 
         pictures = {}
         if figures or images:
-            from fowtio.report.plot import draw_all  # loads matplotlib
-
             as_files = images or document.cover is None
             pictures = draw_all(document.drawings, temporary / "figures" if as_files else None)
 
@@ -83,7 +82,7 @@ def write_document(
 
 def _print_pdf(page: str, target: Path) -> None:
     """Print an HTML page with an installed browser; raise OutputError if that is not possible."""
-    browser = next(filter(None, map(shutil.which, BROWSERS)), None)
+    browser = next(filter(None, map(installed_program, BROWSERS)), None)
     if browser is None:
         raise OutputError("--pdf needs Chromium, Chrome or Edge, but none of them was found")
     log.info("printing the PDF")

@@ -10,8 +10,6 @@ from dataclasses import replace
 from html import escape
 from pathlib import Path
 
-import jinja2
-
 from fowtio import __version__
 from fowtio.alerts import (
     ATTENTION,
@@ -25,6 +23,7 @@ from fowtio.alerts import (
     plausibility,
     with_count,
 )
+from fowtio.lazy import jinja2
 from fowtio.report.document import (
     EXPLORER,
     Block,

@@ -9,21 +9,16 @@ import io
 import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from functools import partial, wraps
 from html import escape
 from itertools import groupby
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeAlias, TypeVar
 
-import matplotlib as mpl
 import numpy as np
-from matplotlib.artist import Artist
-from matplotlib.axes import Axes
-from matplotlib.axis import Axis as FigureAxis
-from matplotlib.collections import LineCollection
-from matplotlib.figure import Figure
-from matplotlib.ticker import FuncFormatter, Locator, NullLocator
 
 from fowtio.atomic import atomic_file, safe_name, write_file
+from fowtio.lazy import mpl
 from fowtio.progress import log
 from fowtio.report.chart import (
     BOTTOM,
@@ -35,7 +30,6 @@ from fowtio.report.chart import (
     INK,
     PALE,
     TITLE_SIZE,
-    Axis,
     Chart,
     Curve,
     Panel,
@@ -44,7 +38,8 @@ from fowtio.report.chart import (
 from fowtio.report.drawing import Drawing, Picture
 from fowtio.report.svg import chart_html, chart_svg
 
-GivenAxes = Axes | Sequence[Axes] | np.ndarray | None
+GivenAxes: TypeAlias = "mpl.axes.Axes | Sequence[mpl.axes.Axes] | np.ndarray | None"
+Subject = TypeVar("Subject")
 HULL = "#E6C24A"
 DPI = 150
 _PIXELS_PER_INCH = 96  # of a page
@@ -109,25 +104,34 @@ _CHART_RC: dict[Any, Any] = RC | {
 }
 
 
-class NotebookFigure(Figure):
-    """A figure that notebooks show without pyplot."""
+def styled(draw: Callable[[Subject], Drawing]) -> Callable[[Subject], Drawing]:
+    """Decorate a function that draws with Matplotlib, so that it has the style of the reports."""
 
-    def _repr_png_(self) -> bytes:
-        stream = io.BytesIO()
+    @wraps(draw)
+    def in_style(subject: Subject) -> Drawing:
         with mpl.rc_context(RC):
-            self.savefig(stream, format="png", dpi=DPI)
-        return stream.getvalue()
+            return draw(subject)
+
+    return in_style
 
 
-def chart_figure(chart: Chart, given: GivenAxes = None) -> Figure:
+def _png(figure: mpl.figure.Figure) -> bytes:
+    stream = io.BytesIO()
+    with mpl.rc_context(RC):
+        figure.savefig(stream, format="png", dpi=DPI)
+    return stream.getvalue()
+
+
+def chart_figure(chart: Chart, given: GivenAxes = None) -> mpl.figure.Figure:
     """Draw a chart on `given` axes, or else as a new figure with the layout of its SVG image."""
     if given is not None:
         return _draw_on(np.ravel(np.array(given)).tolist(), chart)
     layout = chart.layout()
-    artists: dict[Curve, Artist] = {}
+    artists: dict[Curve, mpl.artist.Artist] = {}
     size = np.array([layout.width, layout.height])
     with mpl.rc_context(_CHART_RC):
-        figure = NotebookFigure(figsize=tuple(size / _PIXELS_PER_INCH))
+        figure = mpl.figure.Figure(figsize=tuple(size / _PIXELS_PER_INCH))
+        vars(figure)["_repr_png_"] = partial(_png, figure)  # notebooks show it without pyplot
         for panel, (x, y) in zip(chart.panels, layout.panels, strict=True):
             for plot, top in zip(panel.plots, panel.tops, strict=True):
                 # The layout counts pixels from the top, matplotlib fractions from the bottom.
@@ -153,7 +157,7 @@ def chart_figure(chart: Chart, given: GivenAxes = None) -> Figure:
     return figure
 
 
-def _draw_on(axes: list[Axes], chart: Chart) -> Figure:
+def _draw_on(axes: list[mpl.axes.Axes], chart: Chart) -> mpl.figure.Figure:
     """Draw a chart on matplotlib axes that the user gives, and return their figure.
 
     With one axes per plot, all plots are drawn. With one per panel, only the first plot of each
@@ -180,7 +184,7 @@ def _draw_on(axes: list[Axes], chart: Chart) -> Figure:
     return ax.figure.figure  # the whole figure, even if the axes are in a subfigure
 
 
-def save_figure(figure: Chart | Figure, path: Path) -> Path:
+def save_figure(figure: Chart | mpl.figure.Figure, path: Path) -> Path:
     """Write an image in the format of the path's suffix, completely or not at all."""
     drawn = chart_figure(figure) if isinstance(figure, Chart) else figure
     with mpl.rc_context(RC), atomic_file(path) as temporary:
@@ -199,19 +203,18 @@ def view_axes(turn: float, elevation: float) -> np.ndarray:
 def draw_all(drawings: Callable[[], Iterable[Drawing]], folder: Path | None) -> dict[str, Picture]:
     """Return all figures for a page by name, and write them into a folder if one is given."""
     pictures = {}
-    with mpl.rc_context(RC):
-        for drawing in drawings():
-            if isinstance(drawing.figure, Chart) and not drawing.figure.panels:
-                continue  # such as the RAOs of a hull without wave forces
-            log.info(f"drawing {drawing.title}")
-            # A repeated name gets the suffix _2, _3 and so on.
-            name, k = drawing.name, 2
-            while name in pictures:
-                name, k = f"{drawing.name}_{k}", k + 1
-            uniquely_named = replace(drawing, name=name)
-            pictures[name] = picture(uniquely_named)
-            if folder is not None:
-                save(uniquely_named, folder)
+    for drawing in drawings():
+        if isinstance(drawing.figure, Chart) and not drawing.figure.panels:
+            continue  # such as the RAOs of a hull without wave forces
+        log.info(f"drawing {drawing.title}")
+        # A repeated name gets the suffix _2, _3 and so on.
+        name, k = drawing.name, 2
+        while name in pictures:
+            name, k = f"{drawing.name}_{k}", k + 1
+        uniquely_named = replace(drawing, name=name)
+        pictures[name] = picture(uniquely_named)
+        if folder is not None:
+            save(uniquely_named, folder)
     return pictures
 
 
@@ -234,7 +237,7 @@ def save(drawing: Drawing, folder: Path) -> None:
     write_file(folder / f"{name}.svg", svg)
 
 
-def _svg(figure: Figure, name: str) -> str:
+def _svg(figure: mpl.figure.Figure, name: str) -> str:
     """Return a figure as SVG without prologue, metadata and names of groups.
 
     `name` seeds the element ids, so that they are reproducible and differ between figures.
@@ -248,26 +251,7 @@ def _svg(figure: Figure, name: str) -> str:
     return re.sub(r'<g id="[^"]*"', "<g", text)
 
 
-class _Ticks(Locator):
-    """The ticks of a chart's axis, which follow the limits if a user changes them."""
-
-    def __init__(self, target: FigureAxis, source: Axis, count: int, length: float | None) -> None:
-        self._target, self._source, self._count, self._length = target, source, count, length
-
-    def _ticks(self) -> dict[float, str]:
-        low, high = sorted(self._target.get_view_interval())
-        log = self._target.get_scale() == "log"
-        shown = replace(self._source, low=low, high=high, log=log)
-        return dict(shown.ticks(self._count, self._length))
-
-    def __call__(self) -> list[float]:
-        return list(self._ticks())
-
-    def text(self, value: float, position: int | None) -> str:
-        return self._ticks().get(value, f"{value:g}")
-
-
-def _set_scales(ax: Axes, panel: Panel, plot: Plot) -> None:
+def _set_scales(ax: mpl.axes.Axes, panel: Panel, plot: Plot) -> None:
     if panel.x.log:
         ax.set_xscale("log", nonpositive="mask")
     if plot.y.log:
@@ -275,17 +259,19 @@ def _set_scales(ax: Axes, panel: Panel, plot: Plot) -> None:
     ax.set(xlim=(panel.x.low, panel.x.high), ylim=(plot.y.low, plot.y.high))
 
 
-def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
+def _draw_axes(ax: mpl.axes.Axes, panel: Panel, plot: Plot) -> None:
     """Set the scales, ticks, title and labels of one plot of a panel, as in its SVG image."""
+    from fowtio.report.ticks import Ticks  # its base class loads Matplotlib
+
     _set_scales(ax, panel, plot)
     for figure_axis, chart_axis, count, length in (
         (ax.xaxis, panel.x, panel.tick_count, panel.plot_width),
         (ax.yaxis, plot.y, plot.tick_count, None),
     ):
-        ticks = _Ticks(figure_axis, chart_axis, count, length)
+        ticks = Ticks(figure_axis, chart_axis, count, length)
         figure_axis.set_major_locator(ticks)
-        figure_axis.set_major_formatter(FuncFormatter(ticks.text))
-        figure_axis.set_minor_locator(NullLocator())
+        figure_axis.set_major_formatter(mpl.ticker.FuncFormatter(ticks.text))
+        figure_axis.set_minor_locator(mpl.ticker.NullLocator())
 
     if plot is panel.plots[0]:
         ax.set_title(panel.title, x=-panel.left / panel.plot_width)
@@ -299,7 +285,7 @@ def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
     ax.yaxis.set_label_coords((12 - panel.left) / panel.plot_width, 0.5)
 
 
-def _draw_curve(ax: Axes, curve: Curve) -> Artist:
+def _draw_curve(ax: mpl.axes.Axes, curve: Curve) -> mpl.artist.Artist:
     """Draw a curve as a filled area, as markers or as a line, and return its artist."""
     width = curve.width * _POINTS
     style: dict[str, Any] = {"color": curve.colour, "label": curve.label, "zorder": 2}
@@ -317,10 +303,10 @@ def _dashes(dash: str) -> str | tuple[float, list[float]]:
     return (0, [float(length) * _POINTS for length in dash.split()]) if dash else "-"
 
 
-def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
+def _annotate(ax: mpl.axes.Axes, panel: Panel, plot: Plot) -> None:
     """Draw the vertical marks of a panel, and the texts and the note of one of its plots."""
     if panel.marks:
-        marks = LineCollection(
+        marks = mpl.collections.LineCollection(
             [[(x, 0), (x, 1)] for x, _ in panel.marks],
             colors=[colour for _, colour in panel.marks],
             linewidths=0.8 * _POINTS,

@@ -7,13 +7,13 @@ import json
 from collections.abc import Sequence
 
 import numpy as np
-import xarray as xr
 
 from fowtio import __version__
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.results import variable
+from fowtio.lazy import xr
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command

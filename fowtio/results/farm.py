@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-import pandas as pd
-
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint, farm_points, solve_farm_case
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import position_of
 from fowtio.errors import ModelError, require_type
+from fowtio.lazy import pd
 from fowtio.progress import Progress, entry_point
 from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.results.labelled import statistics_frame

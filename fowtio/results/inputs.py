@@ -33,6 +33,8 @@ def input_files(model: Model) -> list[Path]:
     files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
     files += filter(None, (study.parts.aerodyn, study.parts.controller))
     files += source.files
+    if study.commission.logo is not None:  # a link is listed as the file to which it leads
+        files.append(study.commission.logo.resolve())
     for reference in study.references:
         files += [part for file in reference.files for part in series_files(file)]
         files += reference.wind_fields

@@ -9,12 +9,12 @@ from html import escape
 from typing import TYPE_CHECKING
 
 import numpy as np
-import pandas as pd
-import xarray as xr
 
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.lazy import pd, xr
 from fowtio.report.chart import COLOURS, Chart
+from fowtio.report.plot import chart_figure
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.tables import has_wind, main_headings
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
@@ -170,8 +170,6 @@ def plots_of(loads: Sequence[LoadCaseResult]) -> Plots:
 
 
 def _figure(chart: Chart, ax: GivenAxes) -> Figure:
-    from fowtio.report.plot import chart_figure  # loads matplotlib
-
     return chart_figure(chart, ax)
 
 

@@ -9,12 +9,11 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import pandas as pd
-import xarray as xr
 
 from fowtio.alerts import Alert, has_errors, with_count
 from fowtio.errors import FormatError, require_type
 from fowtio.formats.results import read_results
+from fowtio.lazy import pd, xr
 from fowtio.results.charts import Curves
 from fowtio.results.labelled import NO_TURBULENCE, Labelled, Plots, heading_styles
 from fowtio.results.tables import strongest_headings

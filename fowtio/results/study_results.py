@@ -9,9 +9,6 @@ from pathlib import Path
 from textwrap import shorten
 from typing import Any
 
-import pandas as pd
-import xarray as xr
-
 from fowtio.alerts import ERROR, WARNING, Alert, by_severity, has_errors, with_count
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
@@ -25,6 +22,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.lazy import pd, xr
 from fowtio.progress import Progress, entry_point
 from fowtio.report.html import alerts_html
 from fowtio.results import tables

@@ -12,7 +12,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import numpy as np
-from scipy.signal import lfilter
+import scipy
 
 from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.load_case import LoadCase
@@ -329,7 +329,7 @@ def _operating_speeds(wind: np.ndarray) -> list[float]:
     are evenly spaced over the range of that filtered wind, extended to the final wind speed.
     """
     share = _FMU_STEP / WIND_MEMORY
-    slow = wind[0] + lfilter([share], [1.0, share - 1], wind - wind[0])
+    slow = wind[0] + scipy.signal.lfilter([share], [1.0, share - 1], wind - wind[0])
     reached = np.append(slow, wind[-1])
     count = 1 + int(np.ceil(np.ptp(reached) / _POINT_SPACING))
     return np.linspace(reached.min(), reached.max(), count).tolist()

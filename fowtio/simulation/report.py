@@ -9,7 +9,7 @@ from math import isclose
 from typing import Any
 
 import numpy as np
-from scipy.signal import periodogram
+import scipy
 
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
@@ -130,7 +130,7 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
     for dof in dofs:
         name, _ = MOTION_CHANNELS[dof]
         step = series.time[1]  # the series begins at time zero
-        hertz, density = periodogram(series.channel(name), fs=1 / step)
+        hertz, density = scipy.signal.periodogram(series.channel(name), fs=1 / step)
         period_guess = 1 / hertz[1 + density[1:].argmax()]  # the highest peak above 0 Hz
         try:
             decay = free_decay(series.time, series.channel(name), period_guess)

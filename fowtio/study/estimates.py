@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import numpy as np
-from scipy.optimize import brentq
+import scipy
 
 from fowtio.analysis.model import Model
 from fowtio.errors import FormatError
@@ -102,6 +102,8 @@ def balanced_depth(model: Model, mooring: Path) -> float | None:
         return lift + mooring_state(system, np.zeros(6)).force[2]
 
     try:
-        return brentq(net_force, *model.depth * np.array([1 - _SAME_DEPTH, 1 + _SAME_DEPTH]))
+        return scipy.optimize.brentq(
+            net_force, *model.depth * np.array([1 - _SAME_DEPTH, 1 + _SAME_DEPTH])
+        )
     except (ValueError, FormatError):  # there is no balance in that range
         return None

@@ -15,7 +15,7 @@ from functools import partial
 from itertools import pairwise
 
 import numpy as np
-from scipy.optimize import brentq
+import scipy
 
 from fowtio.analysis.model import Model
 from fowtio.errors import FowtioError
@@ -199,7 +199,7 @@ def _root(error: Callable[[float], float]) -> float:
             errors[depth] = error(depth)
     for (shallow, first), (deep, second) in pairwise(errors.items()):
         if first < 0 <= second:
-            return brentq(error, shallow, deep, xtol=1e-3)
+            return scipy.optimize.brentq(error, shallow, deep, xtol=1e-3)
     raise ValueError("the moorings are not the linearised ones at any depth")
 
 

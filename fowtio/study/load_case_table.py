@@ -15,6 +15,7 @@ import numpy as np
 from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.bounded import open_workbook, sheet_rows
 from fowtio.formats.csv_file import as_cell, from_cell
 from fowtio.formats.metocean.columns import (
     QUANTITIES,
@@ -466,17 +467,12 @@ def _decimal_points(path: Path, rows: Rows) -> Rows:
 
 
 def _workbook(path: Path) -> list[tuple[int, list[str]]]:
-    """Row number and cells of every row of the first sheet."""
-    import openpyxl
-
-    try:
-        sheet = openpyxl.load_workbook(path, read_only=True, data_only=True).worksheets[0]
-        values = [list(map(_cell_text, row)) for row in sheet.iter_rows()]
-    except FileNotFoundError:
-        raise FormatError(path, hint="The file does not exist; check its name and folder") from None
-    except Exception as error:  # openpyxl has no common class of errors for damaged files
-        raise FormatError(path, expected="a readable workbook", found=str(error)) from None
-    return [(line, cells) for line, cells in enumerate(values, start=1) if any(cells)]
+    """Row number and cells of every row of the first sheet that has any."""
+    with open_workbook(path) as book:
+        rows = [list(map(_cell_text, row)) for row in sheet_rows(path, book.worksheets[0])]
+    width = max(map(len, rows), default=0)
+    numbered = enumerate(rows, start=1)
+    return [(line, cells + [""] * (width - len(cells))) for line, cells in numbered if any(cells)]
 
 
 def _cell_text(cell: Any) -> str:

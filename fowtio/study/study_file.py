@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from itertools import compress, pairwise
 from pathlib import Path, PureWindowsPath
 from typing import Any
+from xml.etree import ElementTree
 
 import numpy as np
 
@@ -88,6 +89,8 @@ from model.turbine.structure.tower import TOWER_MODES
 MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
 MASS_SOURCES = ("auto", "lin", "deck")
 IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
+_SIGNATURES = {"png": b"\x89PNG\r\n\x1a\n", "jpeg": b"\xff\xd8\xff"}
+_LARGEST_LOGO = 5e6  # bytes
 """Types of images by suffix."""
 _DOFS = (
     *PLATFORM_DOFS,
@@ -156,7 +159,21 @@ def _read_logo(written: str, folder: Path) -> Path:
     path = FILE.read(written, folder)
     if path.suffix.lower() not in IMAGES:
         raise ValueError(f"known are {', '.join(IMAGES)}")
+    # The logo is embedded in reports, and a link could lead to any private file.
+    if path.stat().st_size > _LARGEST_LOGO:
+        raise ValueError(f"it has more than {_LARGEST_LOGO / 1e6:g} MB")
+    if not _is_image(path.read_bytes(), IMAGES[path.suffix.lower()]):
+        raise ValueError(f"its content is no {path.suffix[1:].upper()} image")
     return path
+
+
+def _is_image(content: bytes, kind: str) -> bool:
+    if kind in _SIGNATURES:
+        return content.startswith(_SIGNATURES[kind])
+    try:
+        return ElementTree.fromstring(content).tag.rpartition("}")[2] == "svg"
+    except (ElementTree.ParseError, LookupError):
+        return False
 
 
 _LIN_FILES = replace(FILES, read=_read_lin_files)
@@ -170,7 +187,11 @@ _POINTS = Kind(
 _FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
 _MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
 _HZ = number("Hz", above=0)
-_COUNTS = {key: number(whole=True, minimum=minimum) for key, minimum in MINIMUM_COUNTS.items()}
+_MAXIMUM_COUNTS = {"max_iterations": 10_000, "realisations": 16_384, "wind_grid": 101}
+_COUNTS = {
+    key: number(whole=True, minimum=minimum, maximum=_MAXIMUM_COUNTS.get(key))
+    for key, minimum in MINIMUM_COUNTS.items()
+}
 _NFREQ = number(whole=True, minimum=MINIMUM_COUNTS["frequency_count"], maximum=20000)
 _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
 _AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))

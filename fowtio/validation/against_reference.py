@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from scipy.stats import kurtosis
+import scipy
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
@@ -27,6 +27,7 @@ from fowtio.formats.series.channels import ERROR, MISMATCH, WAVE, ChannelFinding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.lazy import pd
 from fowtio.progress import log
 from fowtio.results.checks import loads_alerts
 from fowtio.results.rainflow import rainflow_del
@@ -154,9 +155,8 @@ def validate_reference(
     """
     log.info(f"reading the reference of {reference.case}")
     files_or_series = reference.files if series is None else series
-    sources = (
-        [files_or_series] if isinstance(files_or_series, SeriesSource) else list(files_or_series)
-    )
+    is_one = isinstance(files_or_series, str | Path | TimeSeries | pd.DataFrame)
+    sources = [files_or_series] if is_one else list(files_or_series)
     # The reference holds the RAOs of a diffraction program, a frequency table, or time series.
     is_of_solver = len(sources) == 1 and is_solver_file(sources[0])
     is_table = is_of_solver or _is_table(sources, reference)
@@ -816,7 +816,7 @@ def _record_figures(
         "scatter": spectra.scatter,
         "mean_error_rest": mean_error(model_mean, recorded_mean, spectra.std),
         "coherence_mean": spectra.coherence[in_band].mean(axis=0),
-        "excess_kurtosis": kurtosis(
+        "excess_kurtosis": scipy.stats.kurtosis(
             np.concatenate([y / y.std(axis=0).clip(1e-300) for y in deviations])
         ),
     }

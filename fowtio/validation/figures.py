@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 import numpy as np
-from scipy.stats import chi2
+import scipy
 
 from fowtio.atomic import slug
 from fowtio.report.chart import (
@@ -353,7 +353,10 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
         )
     )
     # A spectral estimate follows a χ² distribution with n degrees of freedom.
-    low, high = reference * n / chi2.ppf(0.975, n), reference * n / chi2.ppf(0.025, n)
+    low, high = (
+        reference * n / scipy.stats.chi2.ppf(0.975, n),
+        reference * n / scipy.stats.chi2.ppf(0.025, n),
+    )
     curves = [
         Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY),
         Curve(x=f, y=model, label="replay", colour=SKY, width=2.8),

@@ -7,7 +7,7 @@ from functools import partial
 from typing import Any
 
 import numpy as np
-from scipy.signal import butter, sosfiltfilt
+import scipy
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.bands import MAGNITUDE, PHASE, BandError
@@ -34,13 +34,15 @@ def without_slow_transient(records: Records, omega: float) -> Records:
     The free motion is the low-frequency part that remains beside the harmonics of the wave
     frequency `omega` [rad/s]. The means are kept.
     """
-    low_pass = butter(6, _SLOW / records.time_scale, fs=1 / records.step, output="sos")
+    low_pass = scipy.signal.butter(6, _SLOW / records.time_scale, fs=1 / records.step, output="sos")
     harmonics = _harmonics(omega, records.step)
     steady = []
     for whole, channels in zip(records.channels, records.cut_channels, strict=True):
         phasors = np.exp(1j * np.outer(records.step * np.arange(len(channels)), harmonics))
         periodic = (phasors @ harmonic_amplitudes(channels, records.step, harmonics)).real
-        slow = sosfiltfilt(low_pass, channels - periodic, axis=0, padlen=len(channels) - 1)
+        slow = scipy.signal.sosfiltfilt(
+            low_pass, channels - periodic, axis=0, padlen=len(channels) - 1
+        )
         steady.append(np.vstack([whole[: records.start], channels - slow + slow.mean(axis=0)]))
     return replace(records, channels=steady)
 

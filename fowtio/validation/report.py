@@ -9,12 +9,12 @@ from math import ceil
 from pathlib import Path
 
 import numpy as np
-import pandas as pd
 
 from fowtio import __version__
 from fowtio.alerts import FAIL, INCONCLUSIVE, notes_of, with_count
 from fowtio.atomic import slug
 from fowtio.formats.csv_file import write_csv
+from fowtio.lazy import pd
 from fowtio.progress import RESULT, log
 from fowtio.report.document import (
     Block,

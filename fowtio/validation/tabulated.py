@@ -7,14 +7,14 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import pandas as pd
-from scipy.integrate import trapezoid
+import scipy
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.columns import Columns
 from fowtio.formats.series.spectra import FrequencyTable, read_frequency_table
+from fowtio.lazy import pd
 from fowtio.study.references import Reference
 from fowtio.validation.bands import table_band_errors
 from fowtio.validation.evaluation import negligible_quantities, with_checks
@@ -170,16 +170,16 @@ def _findings(
     findings = []
     for name in names:
         spectrum = _curve(result, name, is_rao=False)
-        part = trapezoid(spectrum[inside], result.omega[inside])
-        whole = trapezoid(spectrum, result.omega)
+        part = scipy.integrate.trapezoid(spectrum[inside], result.omega[inside])
+        whole = scipy.integrate.trapezoid(spectrum, result.omega)
         if part < COVERED * whole:
             text = f"the table covers {100 * part / whole:.0f} % of the predicted variance"
             findings.append(ChannelFinding(LIMIT, name, text))
 
     if WAVE in table.spectra:
         waves = result.response.excitation.wave_spectrum.sum(axis=0)
-        case_hs = 4 * np.sqrt(trapezoid(waves[inside], result.omega[inside]))
-        table_hs = 4 * np.sqrt(trapezoid(table.spectra[WAVE], table.omega))
+        case_hs = 4 * np.sqrt(scipy.integrate.trapezoid(waves[inside], result.omega[inside]))
+        table_hs = 4 * np.sqrt(scipy.integrate.trapezoid(table.spectra[WAVE], table.omega))
         if abs(table_hs - case_hs) > 0.1 * case_hs:
             text = f"Hs is {table_hs:.3g} m in the table and {case_hs:.3g} m in the load case"
             findings.append(ChannelFinding(ERROR, WAVE, text))

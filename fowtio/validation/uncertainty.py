@@ -16,7 +16,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 import numpy as np
-from scipy.stats import iqr
+import scipy
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.rainflow import rainflow_del
@@ -157,7 +157,7 @@ def ringing_figures(records: Records, ringing: Sequence[np.ndarray]) -> dict[str
 def _rests_at_limit(records: Records, series: Sequence[np.ndarray]) -> np.ndarray:
     """Return which channels the controller holds nearly constant, apart from a few events."""
     pooled = np.concatenate(series)
-    is_intermittent = iqr(pooled, axis=0) <= _AT_LIMIT * pooled.std(axis=0)
+    is_intermittent = scipy.stats.iqr(pooled, axis=0) <= _AT_LIMIT * pooled.std(axis=0)
     return is_intermittent & np.isin(records.names, located_at(records.names, Location.DRIVETRAIN))
 
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 import numpy as np
-from scipy.sparse.csgraph import shortest_path
+import scipy
 
 from model.reuse import cached_property
 
@@ -26,7 +26,7 @@ def levels(coupled: np.ndarray) -> np.ndarray:
     The level is the number of edges from a peripheral node, so coupled nodes differ by at most one
     level. Each further connected group of nodes begins at the next unused level.
     """
-    distance = shortest_path(coupled, directed=False, unweighted=True)
+    distance = scipy.sparse.csgraph.shortest_path(coupled, directed=False, unweighted=True)
     # Nodes of different groups must not count as the farthest.
     distance[np.isinf(distance)] = -1
     level = np.full(len(distance), -1)

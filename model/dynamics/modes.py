@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from functools import partial
 
 import numpy as np
+import scipy
 from scipy.linalg import eig, eigh
-from scipy.optimize import linear_sum_assignment
 
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs
@@ -440,7 +440,7 @@ def _complex_modes(
 
 def _assignment(score: np.ndarray) -> np.ndarray:
     """Return the column assigned to each row for the largest total score; -1 for none."""
-    rows, columns = linear_sum_assignment(score, maximize=True)
+    rows, columns = scipy.optimize.linear_sum_assignment(score, maximize=True)
     out = np.full(len(score), -1)
     out[rows] = columns
     return out

@@ -16,10 +16,9 @@ from itertools import pairwise
 from typing import Literal
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import block_diag, eigh
-from scipy.sparse import coo_array
-from scipy.sparse.csgraph import connected_components
 
 from model.beam import SHEAR_STRAIN, bending_shapes
 from model.conventions import point_motion
@@ -232,8 +231,8 @@ class FrameMesh:
         """Label the nodes (nodes,) that some elements join, counting the tower base as a link."""
         base = self.frame.base
         pairs = np.vstack([self.ends[links], [(base[0], joint) for joint in base]])
-        graph = coo_array((np.ones(len(pairs)), pairs.T), shape=[len(self.nodes)] * 2)
-        return connected_components(graph, directed=False)[1]
+        graph = scipy.sparse.coo_array((np.ones(len(pairs)), pairs.T), shape=[len(self.nodes)] * 2)
+        return scipy.sparse.csgraph.connected_components(graph, directed=False)[1]
 
     def _constrained_motions(self) -> NDArray:
         """Return the motion (elements, 12, dofs) of the element ends, in their axes, per unit DOF.

@@ -10,8 +10,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.interpolate import CubicSpline
 
 from model.conventions import freeze, turn_about_z
 from model.describe import brief_repr
@@ -460,7 +460,7 @@ def refined(hydro: HydroCoefficients) -> HydroCoefficients:
     is_new = ~np.isin(fine, omega)
 
     def spline(values: NDArray, axis: int = 0) -> NDArray:
-        inner = CubicSpline(omega, values, axis=axis)(fine[:-1])
+        inner = scipy.interpolate.CubicSpline(omega, values, axis=axis)(fine[:-1])
         return np.append(inner, values.take([-1], axis), axis)  # the last one without rounding
 
     damping = spline(hydro.radiation_damping)

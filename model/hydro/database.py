@@ -23,8 +23,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.interpolate import BSpline, make_interp_spline
 
 from model.conventions import MIRROR_XZ, frozen, turn_about_z
 from model.reuse import cached_property
@@ -131,7 +131,7 @@ class HydroDatabase:
     @cached_property
     def knots(self) -> NDArray:
         """Knots of the cubic splines along the scaled frequency."""
-        return make_interp_spline(
+        return scipy.interpolate.make_interp_spline(
             self.scaled_frequency, np.zeros(len(self.scaled_frequency)), k=3
         ).t
 
@@ -434,7 +434,7 @@ def _fit_splines(database: HydroDatabase, inverse_depth: float, heading: NDArray
     values[..., _HEAVE_DAMPING] = np.sqrt(np.maximum(values[..., _HEAVE_DAMPING], 0.0))
 
     values = values.reshape(-1, *values.shape[3:])  # one axis for diameters, radii and drafts
-    spline = make_interp_spline(database.scaled_frequency, values, k=3, axis=1)
+    spline = scipy.interpolate.make_interp_spline(database.scaled_frequency, values, k=3, axis=1)
     return np.ascontiguousarray(np.moveaxis(spline.c, 0, 1))
 
 
@@ -465,7 +465,7 @@ def _at_frequencies(
     diameter, radius, _ = designs.T[..., None]
     s = scaled_frequency(omega, diameter, radius, database.stretch, database.gravity)
     s = np.minimum(s, database.scaled_frequency[-1])
-    basis = BSpline.design_matrix(s.ravel(), database.knots, k=3).toarray()
+    basis = scipy.interpolate.BSpline.design_matrix(s.ravel(), database.knots, k=3).toarray()
     return basis.reshape(*s.shape, -1) @ table
 
 

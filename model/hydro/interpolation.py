@@ -10,8 +10,8 @@ Theory: docs/reference/coefficient_files.md#headings
 from __future__ import annotations
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.interpolate import make_interp_spline
 
 from model.conventions import MIRROR_XZ, turn_about_z
 from model.hydro.scales import largest_of_kind
@@ -147,7 +147,7 @@ def _spline_weights(grid: NDArray, angle: NDArray, *, periodic: bool) -> list[ND
     candidates = []
     for degree in (5, 3, 1):
         if degree < max(count, 2):
-            spline = make_interp_spline(nodes, unit_vectors, degree)
+            spline = scipy.interpolate.make_interp_spline(nodes, unit_vectors, degree)
             if np.abs(spline(midpoints)).sum(axis=1).max() < _MAX_GAIN:  # it does not oscillate
                 candidates.append(spline(angle))
     nearest = np.abs(angle[..., None] - nodes).argmin(axis=-1)

@@ -10,9 +10,8 @@ Theory: docs/reference/coefficient_files.md#repairs
 from __future__ import annotations
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.interpolate import PchipInterpolator
-from scipy.ndimage import binary_opening, median_filter
 
 from model.conventions import PLATFORM_DOFS
 from model.hydro.coefficients import Note
@@ -83,7 +82,7 @@ def magnitude(values: NDArray) -> NDArray:
 
     It has a floor, so that the numerical noise of a motion without forces is negligible.
     """
-    size = median_filter(np.abs(values), size=(3, 1), mode="mirror").max(axis=0)
+    size = scipy.ndimage.median_filter(np.abs(values), size=(3, 1), mode="mirror").max(axis=0)
     return np.maximum(size, _NEGLIGIBLE * largest_of_kind(size) + 1e-100)
 
 
@@ -155,7 +154,9 @@ def _fill_nans(tables: Tables, fault: str) -> None:
             # PCHIP takes real numbers, so complex ones pass as (Re, Im) pairs.
             real_values = np.ascontiguousarray(values[sound]).view(float)
             with np.errstate(over="ignore"):  # the reciprocal slopes of numerical noise
-                curve = PchipInterpolator(tables.omega[sound], real_values)(tables.omega)
+                curve = scipy.interpolate.PchipInterpolator(tables.omega[sound], real_values)(
+                    tables.omega
+                )
             values[missing] = curve.view(values.dtype)[missing]
 
     for name in ("omega", "added_mass", "damping", "excitation"):
@@ -175,7 +176,9 @@ def _repair_negative_damping(tables: Tables) -> None:
     """Interpolate the matrix entries of a DOF with negative damping at one or two frequencies."""
     diagonal = _diagonal(tables.damping)
     negative = diagonal < -NEGATIVE_DAMPING * magnitude(diagonal)
-    negative &= ~binary_opening(negative, np.ones((3, 1)))  # drops runs of three or more
+    negative &= ~scipy.ndimage.binary_opening(
+        negative, np.ones((3, 1))
+    )  # drops runs of three or more
     if 2 * negative.any(axis=1).sum() >= len(diagonal):
         return  # too few sound frequencies would remain
 

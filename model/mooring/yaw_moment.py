@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from typing import Any, Self
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 from scipy.fft import irfft, rfft
-from scipy.interpolate import make_interp_spline
 
 from model.dynamics.dofs import PLATFORM
 from model.dynamics.excitation import Excitation
@@ -95,7 +95,9 @@ def product_spectrum(form: NDArray, covariance: NDArray, omega: NDArray) -> NDAr
     uniform, width = np.linspace(0, edges[-1], _BANDS, retstep=True)
     below = np.cumsum([np.zeros_like(form), *covariance], axis=0)
     upper_edges = np.clip(uniform + width / 2, edges[0], edges[-1])
-    in_bands = np.diff(make_interp_spline(edges, below, k=1)(upper_edges), axis=0, prepend=0)
+    in_bands = np.diff(
+        scipy.interpolate.make_interp_spline(edges, below, k=1)(upper_edges), axis=0, prepend=0
+    )
     in_bands[1:] /= 2  # the other halves lie at negative frequencies
 
     in_time = irfft(in_bands, 3 * _BANDS, axis=0, norm="forward")  # so that no sum is aliased

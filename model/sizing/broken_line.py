@@ -9,8 +9,7 @@ from collections.abc import Set
 from dataclasses import replace
 
 import numpy as np
-from scipy.sparse import coo_array
-from scipy.sparse.csgraph import connected_components
+import scipy
 
 from model.conventions import PLATFORM_DOFS, attitude
 from model.dynamics.dofs import Dofs, reindex
@@ -136,8 +135,10 @@ def _connected_lines(
     count = len(lines)
     side, line = np.nonzero(joins[ends])
     size = count + len(joins)
-    graph = coo_array((np.ones(len(line)), (line, count + ends[side, line])), shape=(size, size))
-    _, vertex_labels = connected_components(graph, directed=False)
+    graph = scipy.sparse.coo_array(
+        (np.ones(len(line)), (line, count + ends[side, line])), shape=(size, size)
+    )
+    _, vertex_labels = scipy.sparse.csgraph.connected_components(graph, directed=False)
     labels = vertex_labels[:count]
     return [lines[labels == label] for label in dict.fromkeys(labels)]
 

@@ -14,8 +14,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.optimize import brentq, linprog
 
 from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
@@ -138,7 +138,7 @@ class Ballast:
         balance = np.transpose([(1.0, *tank.centre) for tank in tanks]) * capacity / capacity.sum()
         # The variables are the filled fractions, followed by the reserve.
         count = len(tanks)
-        solution = linprog(
+        solution = scipy.optimize.linprog(
             np.append(np.zeros(count), -1.0),
             A_ub=np.column_stack([np.vstack([-np.eye(count), np.eye(count)]), np.ones(2 * count)]),
             b_ub=np.repeat([0.0, 1.0], count),
@@ -398,7 +398,7 @@ class Hull:
                 f" into the hull, only {capacity / 1000.0:.0f} t; use a denser ballast or a"
                 " smaller draft"
             )
-        level = brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
+        level = scipy.optimize.brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
         return level, filled(level)
 
 

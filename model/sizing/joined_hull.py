@@ -14,8 +14,8 @@ from dataclasses import dataclass, field, replace
 from typing import Self
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.optimize import linprog
 
 from model.hydro.strip.shape import between
 from model.reuse import cached_property
@@ -391,7 +391,7 @@ def _distributed(tables: Sequence[_TankTable], needed: NDArray) -> list[float]:
     scale = sum(table.capacity for table in tables)
     unbalanced = np.array([[1, 0, 0], [-1, 0, 0], [0, 1, 0], [0, -1, 0]])
     upper = np.append(np.concatenate(limits) / scale, [np.inf] * 4)
-    solution = linprog(
+    solution = scipy.optimize.linprog(
         np.append(np.concatenate(costs), [_TRIM_PENALTY] * 4),
         A_eq=np.concatenate([*centres, unbalanced]).T,
         b_eq=needed / scale,

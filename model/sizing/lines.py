@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Any, TypedDict
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.optimize import brentq
 
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 
@@ -232,4 +232,4 @@ def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
     nearest = next((-x for x in (1.0, 10.0, 100.0) if unbalanced(-x) > 0), None)
     if nearest is None:
         raise ValueError("the lines pull the floater upwind without any equilibrium")
-    return state(brentq(unbalanced, nearest, furthest, xtol=1e-6))
+    return state(scipy.optimize.brentq(unbalanced, nearest, furthest, xtol=1e-6))

@@ -16,8 +16,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike
-from scipy.optimize import brentq
 
 from model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
 from model.mooring.system import line_profiles, mooring_state
@@ -217,7 +217,7 @@ class _Legs:
         limit = np.copysign(0.4 * span, load)  # the largest surge that is searched
         if unbalanced(limit) * load > 0:
             return float(np.copysign(np.inf, load))
-        return brentq(unbalanced, -limit, limit, xtol=1e-4)
+        return scipy.optimize.brentq(unbalanced, -limit, limit, xtol=1e-4)
 
     def extreme_spans(self, span: float, load: float) -> np.ndarray:
         """Return the spans (2 legs,) [m] at the extreme surge towards +x and towards -x.

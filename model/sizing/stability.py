@@ -10,8 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.integrate import cumulative_trapezoid
 
 from model.conventions import even_angles
 from model.sizing.hull import Hull
@@ -69,7 +69,7 @@ def intact_stability(
     righting = weight * righting_levers(hull.surface(_CORNERS), volume, centre, _DIRECTIONS, _HEEL)
     heeling = wind_moment * np.cos(_HEEL)
     limits = np.array([_second_intercept(moments - heeling) for moments in righting])
-    areas = cumulative_trapezoid(righting, _HEEL, initial=0.0)
+    areas = scipy.integrate.cumulative_trapezoid(righting, _HEEL, initial=0.0)
     to_limit = [np.interp(limit, _HEEL, area) for limit, area in zip(limits, areas, strict=True)]
     ratios = np.array(to_limit) / (wind_moment * np.sin(limits))
     ratios[righting[:, 1] <= 0] = 0.0  # the righting moment must be positive from upright

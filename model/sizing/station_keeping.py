@@ -15,8 +15,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.optimize import brentq
 
 from model.mooring.system import MooringSystem, mooring_state
 from model.sizing.components import COMPONENTS, likely_component
@@ -321,7 +321,7 @@ def _spread_for_offset(
         return None
     if excess(slack) < 0:
         return system(slack)
-    return system(brentq(excess, slack, taut, xtol=1e-3))
+    return system(scipy.optimize.brentq(excess, slack, taut, xtol=1e-3))
 
 
 def tendon_mooring(

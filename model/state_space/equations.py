@@ -12,8 +12,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.interpolate import make_interp_spline
 
 from model.conventions import dof_unit
 from model.dynamics.dofs import platform_matrix, reindex
@@ -213,7 +213,9 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     per_drive = (remainder - static) / known.drive(omega)
     resonant = response.lines is not None and response.lines.resolved
     # Straight lines between the frequencies would cut off the resonances of mooring lines.
-    spline = make_interp_spline(omega, per_drive, k=3 if resonant else 1, check_finite=False)
+    spline = scipy.interpolate.make_interp_spline(
+        omega, per_drive, k=3 if resonant else 1, check_finite=False
+    )
     return replace(
         known,
         stiffness=stiffness - static_forces,

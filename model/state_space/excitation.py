@@ -17,8 +17,8 @@ from dataclasses import dataclass, replace
 from itertools import compress
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.interpolate import CubicSpline
 from scipy.linalg import cho_factor, cho_solve
 
 from model.conventions import PLATFORM_DOFS, freeze
@@ -487,7 +487,9 @@ def _impulse_response(omega: NDArray, force: NDArray, shift: float) -> NDArray:
     band_end = omega[-1] / _HIGHEST
     nyquist = np.pi / _SAMPLE
     grid = np.linspace(0.0, nyquist, 4096)
-    values = CubicSpline(omega, force / np.abs(force).max())(np.clip(grid, omega[0], omega[-1]))
+    values = scipy.interpolate.CubicSpline(omega, force / np.abs(force).max())(
+        np.clip(grid, omega[0], omega[-1])
+    )
 
     # The force must be real at ω = 0, and vanish at the Nyquist frequency.
     below = grid < omega[0]

@@ -25,8 +25,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.optimize import nnls
 
 from model.dynamics.dofs import PLATFORM, reindex
 from model.dynamics.force import Force, LinearisedForce, LinearTerms
@@ -330,7 +330,7 @@ def _greedy_cubature(directions: NDArray, target: NDArray) -> tuple[list[int], N
     error = target
     while np.linalg.norm(error) > _TOLERANCE * np.linalg.norm(target) and len(chosen) < elements:
         chosen.append(int(np.argmax(error @ directions)))
-        weights, _ = nnls(directions[:, chosen], target)
+        weights, _ = scipy.optimize.nnls(directions[:, chosen], target)
         error = target - directions[:, chosen] @ weights
     return chosen, weights
 

@@ -16,8 +16,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.interpolate import NdBSpline, make_interp_spline
 
 from model.conventions import freeze, point_motion
 from model.mooring.quasi_static import MeanRestoring
@@ -92,7 +92,7 @@ class MooringTable:
     def loads(self, position: NDArray) -> NDArray:
         """Return the loads (6 + outputs,) [N, N m] at a position (6,) within the table."""
         coordinates = self.to_coordinates @ (position - self.origin)
-        spline = NdBSpline((_knots(self.cells),) * 2, self.coefficients, k=3)
+        spline = scipy.interpolate.NdBSpline((_knots(self.cells),) * 2, self.coefficients, k=3)
         terms = np.r_[1.0, coordinates[2:], coordinates[-1] ** 2]
         return spline((coordinates[:2] - self.first) / self.step) @ terms
 
@@ -274,4 +274,6 @@ def _spline(values: NDArray) -> NDArray:
     # would distort the parabola of the set-down.
     weights = [2.0, -5.0, 4.0, -1.0]
     ends = tuple([(2, np.tensordot(weights, end[:4], 1))] for end in (values, values[::-1]))
-    return make_interp_spline(np.arange(cells + 1), values, k=3, t=_knots(cells), bc_type=ends).c
+    return scipy.interpolate.make_interp_spline(
+        np.arange(cells + 1), values, k=3, t=_knots(cells), bc_type=ends
+    ).c

@@ -146,7 +146,7 @@ class ResponseSensitivity:
         # `gain` is each response per platform force, and `inverse_size` is 1 over that response.
         per_force = np.abs(self.gain * self.inverse_size[..., None])
         velocity = self.omega[:, None, None] * np.abs(self.motion)
-        change = (per_force[..., None] * velocity[..., None, :]).max(axis=1)
+        change = (per_force[..., None] * velocity[..., None, :]).max(axis=1, initial=0.0)
 
         nearest = np.searchsorted(midpoints(omega), self.omega, side="right")
         largest = np.zeros((len(omega), 6, 6))

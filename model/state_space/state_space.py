@@ -11,16 +11,11 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
-from scipy.sparse import csc_array, eye_array
-from scipy.sparse.linalg import splu
 
 from model.blocks import state_response
 from model.conventions import freeze
 from model.state_space.rational import realisation
 
-_ROUNDING_ERROR = 1e-3  # of the largest response; a tenth of the error of the rational fits
-_CANCELLING = 1e3  # response of one mode over that of all; it leaves four of seven digits
-_PROBED = (0.02, 0.2, 0.7, 3.0)  # rad/s: slow drift, pitch, waves and tower
 _WORST_CONDITION = 1e9  # of the eigenvectors; 7 of the 16 digits of a response then remain
 
 
@@ -142,7 +137,7 @@ class ModalForm:
 
     def state_response(self, omega: NDArray) -> NDArray:
         """Return C (iω - A)⁻¹ B (frequencies, outputs, inputs), as a sum over the poles."""
-        real, first, second = _modal_states(len(self.real))
+        real, first, second = modal_states(len(self.real))
         # The two real states of a pair are equivalent to a complex mode and its conjugate.
         pairs = -self.decay + 1j * self.frequency
         pair_b = (self.b[first] - 1j * self.b[second]) / 2
@@ -155,7 +150,7 @@ class ModalForm:
         return np.tensordot(1 / (1j * omega[:, None] - poles), residues, 1)
 
 
-def _modal_states(real_poles: int) -> tuple[slice, slice, slice]:
+def modal_states(real_poles: int) -> tuple[slice, slice, slice]:
     """Return the states of the real poles, and the first and the second states of the pairs."""
     return slice(real_poles), slice(real_poles, None, 2), slice(real_poles + 1, None, 2)
 
@@ -215,7 +210,7 @@ def modal_form(system: StateSpace) -> ModalForm:
     pairs = pairs[np.argsort(np.abs(values[pairs]))]
 
     # In x = basis z, a pair has the real and the imaginary part of its eigenvector.
-    single, first, second = _modal_states(len(real))
+    single, first, second = modal_states(len(real))
     basis = np.zeros(vectors.shape)
     basis[:, single] = vectors[:, real].real
     basis[:, first] = vectors[:, pairs].real
@@ -241,57 +236,6 @@ def modal_form(system: StateSpace) -> ModalForm:
         shared=system.shared @ basis / size,
         shared_mean=system.shared_mean,
     )
-
-
-def single_precision(form: ModalForm) -> ModalForm:
-    """Return a modal form whose large matrices have single precision where its responses allow it.
-
-    Modes with nearly equal poles have large responses that cancel. They keep all their digits, as
-    the poles do. If the responses change nevertheless, the form is returned as it is.
-    """
-    large = form.b, form.c, form.initial, form.shared
-    if not 0 < max(np.abs(matrix).max(initial=0.0) for matrix in large) < 1e38:
-        return form
-    a = csc_array(form.a)
-    solvers = [splu(1j * omega * eye_array(a.shape[0], format="csc") - a) for omega in _PROBED]
-
-    def responses(m: ModalForm) -> tuple[NDArray, NDArray]:
-        """Return states and outputs per input, also after a passage through the shared states."""
-        states = np.array([solver.solve(m.b.astype(complex)) for solver in solvers])
-        states = np.concatenate([states.real, states.imag])
-        states = np.concatenate([states, m.initial @ (m.shared @ states)])
-        return states, m.c @ states
-
-    def largest(values: NDArray, axis: int) -> NDArray:
-        return np.where(values.any(axis, keepdims=True), abs(values).max(axis, keepdims=True), 1.0)
-
-    # Inputs and outputs have different units, so each gets a scale.
-    states, exact = responses(form)
-    size = np.abs(exact).max(axis=0) + np.abs(form.d)
-    of_output = largest(size / largest(size, 0), 1)
-    of_input = largest(size / of_output, 0)
-    share = np.abs(form.c / of_output).max(axis=0) * np.abs(states / of_input).max(axis=(0, 2))
-    cancels = share[:, None] > _CANCELLING
-
-    def by_mode(matrix: NDArray) -> NDArray:
-        return np.where(cancels, matrix, _single(matrix)) if cancels.any() else _single(matrix)
-
-    rounded = replace(
-        form,
-        b=by_mode(form.b),
-        c=by_mode(form.c.T).T,
-        initial=by_mode(form.initial),
-        shared=_single(form.shared),
-    )
-    error = np.abs(responses(rounded)[1] - exact) / of_output / of_input
-    return rounded if error.max() < _ROUNDING_ERROR else form
-
-
-def _single(matrix: NDArray) -> NDArray:
-    """Round a matrix, and restore the zeros that its computation has filled with noise."""
-    size = np.abs(matrix)
-    in_column, in_row = (size.max(axis=axis, keepdims=True, initial=0.0) for axis in (0, 1))
-    return np.where(size < 1e-10 * np.minimum(in_column, in_row), 0.0, matrix).astype(np.float32)
 
 
 def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:

@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from scipy.linalg import block_diag
-from scipy.sparse.csgraph import connected_components
 
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
@@ -208,7 +208,7 @@ def _require_anchors(floaters: dict[str, System], groups: Sequence[LineGroup]) -
             joined[group.floaters[0], group.floaters] = True
             joined[group.floaters[0], seabed] |= len(group.system.points["fixed"]) > 0
 
-    _, label = connected_components(joined, directed=False)
+    _, label = scipy.sparse.csgraph.connected_components(joined, directed=False)
     adrift = [name for k, name in enumerate(floaters) if label[k] != label[seabed]]
     if adrift:
         raise ValueError(_drifting(adrift, "no line leads from there to an anchor"))

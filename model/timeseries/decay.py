@@ -15,10 +15,8 @@ from dataclasses import dataclass
 from itertools import groupby
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike
-from scipy.ndimage import gaussian_filter1d, median_filter
-from scipy.optimize import least_squares
-from scipy.signal import find_peaks, periodogram
 from scipy.special import exprel
 
 from model.conventions import PLATFORM_DOFS
@@ -272,7 +270,7 @@ def _fit(
 
     # The unknowns are the parameters over their typical changes.
     scale = np.array([omega / 100, 0.01, 0.01 / start, start, 1, start, start * omega / 100, 0.01])
-    fit = least_squares(
+    fit = scipy.optimize.least_squares(
         lambda u: (_history(u * scale, time) - motion) / start, guess / scale, max_nfev=40
     )
 
@@ -287,7 +285,7 @@ def _noise_variance(residual: np.ndarray, radians_per_sample: float) -> float:
     Only noise near that frequency, `radians_per_sample`, disturbs the fit of a decay. It is
     measured within 50 % of the frequency, in at least eight bins.
     """
-    cycles_per_sample, density = periodogram(residual)
+    cycles_per_sample, density = scipy.signal.periodogram(residual)
     detuning = np.abs(2 * np.pi * cycles_per_sample / radians_per_sample - 1)
     near = density[np.argsort(detuning)[: max(np.sum(detuning < 0.5), 8)]]
     # Each bin has two degrees of freedom, and the fitted oscillation has taken six in all.
@@ -358,7 +356,7 @@ def amplitude_history(
 
 def _smoothed(time: np.ndarray, motion: np.ndarray, period: float) -> np.ndarray:
     width = min(SMOOTHING * period / (time[1] - time[0]), len(time))
-    return gaussian_filter1d(motion, width)
+    return scipy.ndimage.gaussian_filter1d(motion, width)
 
 
 def extremes(time: np.ndarray, motion: np.ndarray, period: float) -> tuple[np.ndarray, np.ndarray]:
@@ -368,7 +366,9 @@ def extremes(time: np.ndarray, motion: np.ndarray, period: float) -> tuple[np.nd
     """
     step = time[1] - time[0]
     samples = period / step  # per period
-    motion = median_filter(motion, 3) if samples > 40 else motion  # removes single spikes
+    motion = (
+        scipy.ndimage.median_filter(motion, 3) if samples > 40 else motion
+    )  # removes single spikes
     smooth = _smoothed(time, motion, period)
     # Fourth differences remove the smooth motion and leave the noise.
     noise = np.median(np.abs(np.diff(motion, 4))) / np.sqrt(samples) if len(time) > 4 else 0.0
@@ -390,7 +390,7 @@ def _alternating_peaks(series: np.ndarray, first: int, prominence: float) -> np.
     """Return the indices, from `first` on, of alternating maxima and minima of some prominence."""
     peaks: list[tuple[int, int]] = []  # the index, and 1 for a maximum or -1 for a minimum
     for sign in (1, -1):
-        positions, _ = find_peaks(sign * series, prominence=prominence)
+        positions, _ = scipy.signal.find_peaks(sign * series, prominence=prominence)
         peaks += [(k, sign) for k in positions if k >= first]
     peaks.sort()
 

@@ -10,8 +10,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from scipy.interpolate import CubicSpline
-from scipy.spatial.transform import Rotation
 
 from model import fourier
 from model.conventions import unit_vector
@@ -36,17 +34,19 @@ def resample(wanted: np.ndarray, time: np.ndarray, values: np.ndarray) -> np.nda
     """
     steps = np.diff(time)
     in_gap = steps[np.searchsorted(time[1:-1], wanted)] > GAP * np.median(steps)
-    return np.where(in_gap, np.interp(wanted, time, values), CubicSpline(time, values)(wanted))
+    return np.where(
+        in_gap, np.interp(wanted, time, values), scipy.interpolate.CubicSpline(time, values)(wanted)
+    )
 
 
 def displacement_by(rotation: np.ndarray, point: Sequence[float]) -> np.ndarray:
     """Return the displacements (t, 3) of a body-fixed point due to rotation vectors (t, 3)."""
-    return Rotation.from_rotvec(rotation).apply(point) - point
+    return scipy.spatial.transform.Rotation.from_rotvec(rotation).apply(point) - point
 
 
 def in_inertial_axes(tilted: np.ndarray, angles: np.ndarray) -> np.ndarray:
     """Convert vectors (t, 3) from the axes of a body with roll, pitch and yaw (t, 3) [rad]."""
-    return Rotation.from_euler("xyz", angles).apply(tilted)
+    return scipy.spatial.transform.Rotation.from_euler("xyz", angles).apply(tilted)
 
 
 def at_origin(

@@ -8,9 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.signal import periodogram
-from scipy.signal.windows import hann
 
 from model import fourier
 from model.environment.wind import turbulence_sigma
@@ -35,7 +34,7 @@ def harmonic_amplitudes(series: NDArray, step: float, omega: NDArray) -> NDArray
 
     A Hann window keeps out other frequencies, such as those of an initial transient.
     """
-    window = hann(len(series))
+    window = scipy.signal.windows.hann(len(series))
     phasors = window * np.exp(-1j * np.outer(omega, step * np.arange(len(series))))
     return 2 * phasors @ (series - np.average(series, axis=0, weights=window)) / window.sum()
 
@@ -45,7 +44,7 @@ def sinusoid(elevation: NDArray, step: float) -> tuple[float, float] | None:
 
     An elevation (times,) with a time step [s] is regular if one sinusoid has nearly all variance.
     """
-    hertz, density = periodogram(elevation, 1 / step, "hann")
+    hertz, density = scipy.signal.periodogram(elevation, 1 / step, "hann")
     peak = int(density.argmax())  # this index is also the number of waves in the record
     if peak < _FEWEST_WAVES:
         return None
@@ -67,7 +66,7 @@ def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
     The variance of white noise accumulates linearly with the frequency. This is Bartlett's test of
     the cumulative periodogram, with the 99 % limit of Kolmogorov and Smirnov.
     """
-    hertz, density = periodogram(elevation, 1 / step, ("tukey", 0.3))
+    hertz, density = scipy.signal.periodogram(elevation, 1 / step, ("tukey", 0.3))
     # The mean of the density, weighted by itself, is typical of the band however wide the rest is.
     # The band reaches from the first to the last frequency with more than 2 % of that level.
     level = (density**2).sum() / density.sum()
@@ -186,7 +185,9 @@ def _amplitudes_in_wave_band(series: NDArray, step: float) -> tuple[NDArray, NDA
     The first channel is the wave elevation, and the band spans 25 % to 80 % of its cumulative
     energy. Longer waves can excite resonances, and shorter ones hardly move the floater.
     """
-    amplitudes = np.fft.rfft(hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0)
+    amplitudes = np.fft.rfft(
+        scipy.signal.windows.hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0
+    )
     energy = np.cumsum(np.abs(amplitudes[:, 0]) ** 2)
     first, last = np.searchsorted(energy / energy[-1], [0.25, 0.8])
     band = slice(first, last + 1)

@@ -6,8 +6,7 @@ Theory: docs/reference/validation_measures.md#initial-state
 from __future__ import annotations
 
 import numpy as np
-from scipy.ndimage import maximum_filter1d
-from scipy.signal.windows import hann
+import scipy
 
 # The square of a Rayleigh amplitude exceeds its mean ln(n) times with a probability of 1 / n.
 _UNUSUAL, _EXCEPTIONAL = np.log(20), np.log(1e4)
@@ -50,7 +49,7 @@ def free_oscillation(
     if np.exp(pole.real * time[start]) < _FORGOTTEN:
         return np.zeros_like(series)
 
-    weights = hann(length, sym=False) * 2 / length
+    weights = scipy.signal.windows.hann(length, sym=False) * 2 / length
     firsts = np.arange(0, len(series) - length + 1, max(length // 4, 1))
     samples = firsts[:, None] + np.arange(length)  # (windows, length)
     about_mean = series[samples] - (weights @ series[samples])[:, None]
@@ -62,7 +61,9 @@ def free_oscillation(
     centre = time[firsts + length // 2]
     undecayed = np.log(np.abs(amplitude) + 1e-300) - pole.real * centre[:, None]
     span = np.count_nonzero(firsts <= start / 2)
-    recent = maximum_filter1d(undecayed, span, axis=0, mode="nearest", origin=(span - 1) // 2)
+    recent = scipy.ndimage.maximum_filter1d(
+        undecayed, span, axis=0, mode="nearest", origin=(span - 1) // 2
+    )
     bound = np.minimum.accumulate(recent)
     envelope, size = (
         np.exp(_between(time, centre, values) + pole.real * time[:, None])
@@ -97,7 +98,7 @@ def settled_mean(series: np.ndarray, periods: float) -> tuple[np.ndarray, np.nda
 
     def tapered_mean(part: np.ndarray) -> np.ndarray:
         # A Hann window leaves less than 3 % of an oscillation with two or more periods in it.
-        return np.average(part, axis=0, weights=hann(len(part)))
+        return np.average(part, axis=0, weights=scipy.signal.windows.hann(len(part)))
 
     # The equilibrium lies within one amplitude. Less than half a period may show only the part
     # 1 - cos(π periods) of that amplitude, if it is centred on a crest.

@@ -1,6 +1,7 @@
 "use strict";
 const DESIGNS = DATA.designs, COLOURS = ["first", "second"];
 const at = (id) => document.getElementById(id);
+const escaped = (text) => String(text).replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);  // for text from input files
 DESIGNS.forEach(prepare);
 
 // ---------------------------------------------------------------- what the person chose
@@ -69,7 +70,7 @@ function figure(value) {
 
 function makeTable() {
   at("rows").innerHTML = DATA.channels.map((channel, c) =>
-    `<tr><td><label><input type="radio" name="channel" value="${c}"${c === chosen ? " checked" : ""}>${channel.label}</label></td><td>${channel.unit[0]}</td>` +
+    `<tr><td><label><input type="radio" name="channel" value="${c}"${c === chosen ? " checked" : ""}>${escaped(channel.label)}</label></td><td>${escaped(channel.unit[0])}</td>` +
     '<td></td><td></td><td></td><td class="wide"></td><td class="wide"></td></tr>').join("");
   at("rows").addEventListener("change", (event) => { chosen = Number(event.target.value); showPlots(); });
 }

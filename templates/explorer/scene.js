@@ -192,7 +192,7 @@ function listenToView() {
 }
 
 function showModes() {
-  const before = at("motion").value, modes = (operating.find(Boolean)?.modes ?? []).map((m, i) => `<option value="${i}">${m.label}, ${m.period.toFixed(1)} s, damping ${(100 * m.damping).toFixed(1)} %</option>`);
+  const before = at("motion").value, modes = (operating.find(Boolean)?.modes ?? []).map((m, i) => `<option value="${i}">${escaped(m.label)}, ${m.period.toFixed(1)} s, damping ${(100 * m.damping).toFixed(1)} %</option>`);
   at("motion").innerHTML = `<option value="-1">in this sea and wind</option>${modes.join("")}`;
   at("motion").value = before && Number(before) < modes.length ? before : "-1";
 }

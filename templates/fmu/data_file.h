@@ -18,7 +18,7 @@
 #endif
 
 #define FW_FILE_NAME "model.bin"
-#define FW_MAGIC "fowtio\0\2" /* the last byte is the version of the format */
+#define FW_MAGIC "fowtio\0\3" /* the last byte is the version of the format */
 #define FW_MAX_BYTES (1L << 30)
 #define FW_MAX_LENGTH (1 << 24) /* of an axis; sums of a few lengths then fit an int */
 #define FW_RANK 5
@@ -30,7 +30,7 @@ typedef struct {
     char token[48];
 } fw_header;
 
-/* Precedes the values of an array, which are in row-major order. Unused axes have the length 1. */
+/* Precedes the values of an array, which are in row-major order once fw_interleave has run. Unused axes have the length 1. */
 typedef struct {
     char name[43];
     unsigned char width; /* bytes per value */
@@ -44,7 +44,7 @@ typedef union fw_block {
 } fw_block;
 
 typedef struct {
-    const unsigned char *bytes;
+    unsigned char *bytes;
     size_t size;
     fw_block *memory;
     char problem[400];
@@ -183,6 +183,21 @@ static const double *fw_body(fw_file *f, const fw_record *r)
     return out;
 }
 
+/* The file stores the first byte of every value, then the second, and so on. Reorder them in place into whole values. */
+static int fw_interleave(fw_file *f, unsigned char *body, size_t count, size_t width)
+{
+    unsigned char *copy;
+    size_t byte, i;
+    if (count == 0) return 1;
+    copy = (unsigned char *)malloc(count * width);
+    if (!copy) return fw_fail(f, "there is not enough memory");
+    memcpy(copy, body, count * width);
+    for (byte = 0; byte < width; byte++)
+        for (i = 0; i < count; i++) body[i * width + byte] = copy[byte * count + i];
+    free(copy);
+    return 1;
+}
+
 /* Check that the arrays fill the file exactly and that all values are finite. */
 static int fw_check_records(fw_file *f)
 {
@@ -197,6 +212,7 @@ static int fw_check_records(fw_file *f)
         for (i = 0; i < FW_RANK; i++)
             if (r->length[i] > FW_MAX_LENGTH) return fw_fail(f, "%s is too large", r->name);
         count = (size_t)fw_values_of(r);
+        if (!fw_interleave(f, f->bytes + at, count, r->width)) return 0;
         for (i = 0; i < count; i++)
             if (!isfinite(fw_stored(r, i))) return fw_fail(f, "%s holds a number that is not finite", r->name);
         at += (size_t)fw_bytes_of(r);

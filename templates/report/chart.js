@@ -5,6 +5,7 @@ const TO_HERTZ = { Hz: (v) => v, "rad/s": (v) => v / (2 * Math.PI), s: (v) => 1 
 const FROM_HERTZ = { Hz: (f) => f, "rad/s": (f) => 2 * Math.PI * f, s: (f) => 1 / f };
 const RANGES = { "rad/s": [0, 2.5], s: [3, 35] };
 
+const escaped = (text) => String(text).replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);  // for text from input files
 const part = (a, v) => (a.log ? Math.log(v / a.low) / Math.log(a.high / a.low) : (v - a.low) / (a.high - a.low));
 const value = (a, p) => (a.log ? a.low * (a.high / a.low) ** p : a.low + p * (a.high - a.low));
 const digits = (v, n = 3) => (v === 0 ? "0" : Math.abs(v) >= 1e6 || Math.abs(v) < 1e-4 ? v.toExponential(n - 1) : String(Number(v.toPrecision(n)))).replace("-", "−");
@@ -65,7 +66,7 @@ function drawPanel(panel) {
     const visible = plot.paths.filter((c) => !c.mark).flatMap((c) => c.points.filter((p) => p && part(x, convert(panel, p[0])) >= 0 && part(x, convert(panel, p[0])) <= 1).map((p) => p[1]));
     const y = (plot.shown = limits(plot.y, visible, panel.linear, panel.changed));
     let lines = "", texts = "", taken = -Infinity;  // the right end of the last text on the x axis
-    const text = (a, b, words, anchor) => { texts += `<text x="${a}" y="${b}" text-anchor="${anchor}" fill="var(--c-222222)">${words}</text>`; };
+    const text = (a, b, words, anchor) => { texts += `<text x="${a}" y="${b}" text-anchor="${anchor}" fill="var(--c-222222)">${escaped(words)}</text>`; };
     for (const v of ticksOf(x, Math.max(6, Math.floor(box.width / 80)))) {
       const across = box.x + box.width * part(x, v);
       lines += `M${across} ${box.y}v${box.height}`;
@@ -178,9 +179,9 @@ function makeChart(chart) {
     const words = unit === "s" ? `${digits(at)} s` : unit ? `${digits(at)} ${unit}, ${digits(1 / TO_HERTZ[unit](at))} s` : `${panel.x.label.split(" [")[0]} ${digits(at, 5)}`;
     const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.marker && !c.area).map((curve) => {
       const found = [...new Set(interpolate(panel, plot, curve, at).map((v) => digits(v)))].join(", ");
-      return !found ? "" : `<div>${swatches[curve.key] || ""}<b>${found}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? names[curve.key].replace(/</g, "&lt;") : ""}</div>`;
+      return !found ? "" : `<div>${swatches[curve.key] || ""}<b>${found}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? escaped(names[curve.key]) : ""}</div>`;
     }).join("")).join("");
-    tip.innerHTML = `<div class="where">${title.replace(/</g, "&lt;")} at ${words}</div>${rows}`;
+    tip.innerHTML = `<div class="where">${escaped(title)} at ${escaped(words)}</div>${rows}`;
     tip.hidden = false;
     for (const other of panels) if (other.svg.dataset.x === panel.svg.dataset.x) cross(other, p, from);
     const frame = panel.svg.getBoundingClientRect(), home = chart.getBoundingClientRect();

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import hashlib
 import json
-import tomllib
 from dataclasses import asdict, fields
 from pathlib import Path
 
 import numpy as np
-import xarray as xr
 
 from fowtio.design.bem.family import DIMENSIONS, DatabasePlan
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.bounded import load_dataset, parse_toml
 from fowtio.formats.netcdf import write_dataset
+from fowtio.formats.text import read_text
+from fowtio.lazy import h5py, xr
 from fowtio.resources import case_folder
 from fowtio.study.hull.meshes import load_capytaine
 from model.hydro.database import HydroDatabase
@@ -111,13 +112,7 @@ def read_database(path: str | Path | None = None) -> HydroDatabase:
 def _read(path: str | Path | None) -> xr.Dataset:
     """Return the contents of a database's file, checked."""
     path = bundled_path() if path is None else Path(path)
-    try:
-        with xr.open_dataset(path, engine="h5netcdf") as file:
-            data = file.load()
-    except OSError as error:
-        raise FormatError(
-            path, expected="a coefficient database (netCDF)", found=str(error)
-        ) from None
+    data = load_dataset(path, "a coefficient database (netCDF)")
     if data.attrs.get("form") != FORM:
         raise FormatError(
             path,
@@ -151,7 +146,7 @@ def database_plan(path: str | Path | None = None) -> DatabasePlan:
     path : path, optional
         By default the database that comes with fowtio.
     """
-    with xr.open_dataset(bundled_path() if path is None else path, engine="h5netcdf") as file:
+    with h5py.File(bundled_path() if path is None else path) as file:
         return _plan(json.loads(file.attrs["plan"]))
 
 
@@ -163,10 +158,7 @@ def read_plan(path: str | Path) -> DatabasePlan:
     FormatError
         When the file is not TOML or has other fields or values.
     """
-    try:
-        data = tomllib.loads(Path(path).read_text(encoding="utf-8"))
-    except (OSError, tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
-        raise FormatError(path, expected="TOML", found=str(error)) from None
+    data = parse_toml(Path(path), read_text(path))
     known = {f.name: f.default for f in fields(DatabasePlan)}
     for name, value in data.items():
         if name not in known:

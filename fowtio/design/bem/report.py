@@ -6,9 +6,6 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
-from matplotlib.collections import PolyCollection
-from matplotlib.figure import Figure
-from matplotlib.ticker import MaxNLocator
 
 from fowtio.atomic import path_inside, safe_name
 from fowtio.design.bem.compare import Difference, compare
@@ -19,11 +16,12 @@ from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from fowtio.lazy import mpl
 from fowtio.progress import log
 from fowtio.report.chart import INK
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section, Verbatim
 from fowtio.report.drawing import Drawing
-from fowtio.report.plot import HULL, view_axes
+from fowtio.report.plot import HULL, styled, view_axes
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.study.hull.file import HullFile, read_hull
@@ -241,10 +239,11 @@ def _limits(solution: BemSolution) -> list[str]:
     ]
 
 
+@styled
 def _mesh_drawing(hull: HullFile) -> Drawing:
     """Draw the finest mesh of a hull in three parallel projections."""
     panels = whole(hull_meshes(hull)[-1])
-    figure = Figure(figsize=(9.0, 3.4), layout="constrained")
+    figure = mpl.figure.Figure(figsize=(9.0, 3.4), layout="constrained")
     views = (
         ("Oblique view from below", view_axes(-28.0, -20.0), ""),
         ("Side view", view_axes(-90.0, 0.0), "z [m]"),
@@ -254,12 +253,14 @@ def _mesh_drawing(hull: HullFile) -> Drawing:
         # The third coordinate points to the viewer; the farthest panels are drawn first.
         seen = panels @ view
         from_back = seen[np.argsort(seen[..., 2].mean(axis=1)), :, :2]
-        faces = PolyCollection(from_back, facecolors=HULL, edgecolors=INK, linewidths=0.2)
+        faces = mpl.collections.PolyCollection(
+            from_back, facecolors=HULL, edgecolors=INK, linewidths=0.2
+        )
         axes.add_collection(faces).set_rasterized(True)
         axes.autoscale_view()
         axes.set_aspect("equal", adjustable="datalim")
         axes.set(title=title, xlabel="x [m]", ylabel=label)
-        axes.xaxis.set_major_locator(MaxNLocator(5, steps=[1, 2, 5, 10]))
+        axes.xaxis.set_major_locator(mpl.ticker.MaxNLocator(5, steps=[1, 2, 5, 10]))
         axes.grid(False)
         axes.axis("on" if label else "off")
     caption = f"The wetted hull with {number(len(panels), decimals=0)} panels, to scale."

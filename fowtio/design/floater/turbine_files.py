@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+import re
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.design.floater.turbine import TURBINES, Turbine
+from fowtio.errors import FormatError
+from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
+from fowtio.formats.format import read_head
 from fowtio.formats.openfast.edit import set_values, with_paths
 from fowtio.formats.openfast.input import read_input, unquote
+from fowtio.formats.recording import recording
 from fowtio.formats.text import read_text
 from fowtio.openfast.forms import filled, form
 from fowtio.openfast.version5 import is_version_5, turbine_in_version_5
@@ -44,7 +50,7 @@ def copy_turbine(turbine: Turbine, folder: Path) -> str:
                 if key in _MODULES or primary.optional_file(key)
             }
 
-        copier = _Copier(folder)
+        copier = _Copier(folder, None if deck is None else _read_files(deck), Path(scratch))
         for key, name in _MODULES.items():
             copier.names[modules[key].resolve()] = name
         tower = read_input(modules["EDFile"], ELASTODYN_MAIN).file("TwrFile")
@@ -60,18 +66,43 @@ def copy_turbine(turbine: Turbine, folder: Path) -> str:
     return filled(main, primary, unused | values)
 
 
+def _is_outline(path: Path) -> bool:
+    """Return whether a file has the coordinates of an aerofoil, which only OpenFAST reads."""
+    return bool(re.search(rb"(?im)^\s*\d+\s+NumCoords\b", read_head(path)))
+
+
+def _read_files(deck: Deck) -> set[Path]:
+    """Return the files of a deck that fowtio's readers accept as its inputs."""
+    with recording() as record:
+        read_deck(deck.path, floater=False)
+        with suppress(FormatError):
+            deck.read_aerodynamics()
+    return {path.resolve() for path in (*record.files, *deck.files)}
+
+
 @dataclass(frozen=True, eq=False)
 class _Copier:
-    """Copies input files, and all that they name, into one folder; `names` holds the new names."""
+    """Copies input files, and the inputs that they name, into one folder.
+
+    A stranger's deck can name any private file, and the folder is passed on. Only the `inputs` are
+    therefore copied, and the files that were converted from them in `scratch`. Other files, such as
+    libraries, are named where they are. With None, all files are trusted.
+    """
 
     folder: Path
+    inputs: set[Path] | None
+    scratch: Path
     names: dict[Path, str] = field(default_factory=dict)
     done: set[Path] = field(default_factory=set)
 
     def copied(self, path: Path) -> str:
         """Copy a file once, and return the path by which the other files name it."""
         source = path.resolve()
-        if path.suffix.lower() in _LIBRARIES:  # a controller stays beside the libraries it loads
+        is_input = self.inputs is None or source in self.inputs or source in self.names
+        is_converted = source.is_relative_to(self.scratch.resolve())
+        if path.suffix.lower() in _LIBRARIES or not (
+            is_input or is_converted or _is_outline(source)
+        ):
             return source.as_posix()
         if source not in self.names:
             taken = {name.lower() for name in (*self.names.values(), *_FLOATER_FILES)}

@@ -9,11 +9,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import numpy as np
-import xarray as xr
 from numpy.typing import ArrayLike
 
-from fowtio.errors import ModelError
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.bounded import load_dataset
 from fowtio.formats.netcdf import write_dataset
+from fowtio.lazy import xr
 from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace
 
@@ -164,8 +165,8 @@ class Archive:
     def _load(self, path: Path) -> None:
         """Add the designs of a history file; raise ModelError if it is unreadable or outdated."""
         try:
-            data = xr.load_dataset(path, engine="h5netcdf")
-        except (OSError, ValueError) as error:
+            data = load_dataset(path)
+        except FormatError as error:
             raise ModelError(
                 f"{path}: not a readable history ({error}); remove it or give another folder"
             ) from None

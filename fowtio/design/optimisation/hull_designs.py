@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from joblib import cpu_count, effective_n_jobs
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
@@ -25,6 +24,7 @@ from fowtio.design.optimisation.criteria import SearchBasis, first_basis
 from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.design.tuning.tune import Targets
+from fowtio.lazy import joblib
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.directions import further_headings
 from fowtio.lifetime.fatigue.basis import basis_alerts
@@ -176,7 +176,9 @@ class HullFileDesigns(DesignModel):
         )
         if self.bem_folder is None:
             return new
-        jobs = min(effective_n_jobs(None), cpu_count())  # of the search, but on this machine
+        jobs = min(
+            joblib.effective_n_jobs(None), joblib.cpu_count()
+        )  # of the search, but on this machine
         solver = partial(bem_coefficients, file=new.hull, folder=self.bem_folder, jobs=jobs)
         return replace(new, source=solver)
 

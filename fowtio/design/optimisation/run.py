@@ -12,7 +12,6 @@ from tempfile import TemporaryDirectory
 from uuid import uuid4
 
 import numpy as np
-from joblib import cpu_count, effective_n_jobs
 
 from fowtio.alerts import ERROR, Alert
 from fowtio.atomic import path_inside, remove_file, safe_name
@@ -26,6 +25,7 @@ from fowtio.design.optimisation.parametric_designs import ParametricDesigns
 from fowtio.design.optimisation.search import descend, pareto_front, polish, polish_front, search
 from fowtio.design.optimisation.verification import Verification, tuned_study, verify
 from fowtio.errors import CheckError, ModelError
+from fowtio.lazy import joblib
 from fowtio.progress import RESULT, Progress, entry_point, log, prefixed, silenced
 from fowtio.study.optimisation import ConstraintEntry, OptimisationStudy, Stage
 from model.describe import brief_repr
@@ -294,7 +294,7 @@ class _Searches:
     @property
     def _workers(self) -> int:
         """How many chunks of designs the `mapper` may evaluate at a time."""
-        return 1 if self.mapper is map else max(effective_n_jobs(None), cpu_count())
+        return 1 if self.mapper is map else max(joblib.effective_n_jobs(None), joblib.cpu_count())
 
     def verified(self, model: HullFileDesigns, start: np.ndarray) -> StageResult:
         """Search and verify in turns; return the best round that passes, or else the last."""

@@ -9,8 +9,6 @@ import zipfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-import jinja2
-
 import fowtio
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import ModelError
@@ -24,6 +22,7 @@ from fowtio.export.fmu.runtime.binary import (
     runtime_sources,
     target_platforms,
 )
+from fowtio.lazy import jinja2
 from fowtio.progress import log
 from fowtio.resources import template_folder
 

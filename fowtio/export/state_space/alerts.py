@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import numpy as np
-from scipy.sparse.csgraph import connected_components
+import scipy
 
 from fowtio.alerts import INFO, WARNING, Alert, severity_of
 from fowtio.analysis.results import LoadCaseResult
@@ -56,7 +56,7 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
 
 def _poles(a: np.ndarray) -> np.ndarray:
     """Return the eigenvalues of a matrix loop by loop; most of its states are in small filters."""
-    _, loops = connected_components(a != 0, connection="strong")
+    _, loops = scipy.sparse.csgraph.connected_components(a != 0, connection="strong")
     members = (loops == loop for loop in np.unique(loops))
     return np.concatenate([np.linalg.eigvals(a[states][:, states]) for states in members])
 

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import numpy as np
 
+from fowtio.lazy import pd
 from model.blocks import Signals
 from model.describe import brief_repr
 from model.frequencies import in_band
 from model.reuse import cached_property
 from model.state_space.sensitivity import SMALL, excited
-
-if TYPE_CHECKING:
-    import pandas as pd
 
 TOLERANCE = 0.02
 # Below this damping ratio, an error of 2e-6 in a natural frequency changes the peak by TOLERANCE.
@@ -97,7 +94,6 @@ class ResponseCheck:
         of its peak where it is smaller; it occurs at `frequency_hz`. `error_of_peak` is the largest
         difference over the peak.
         """
-        import pandas as pd
 
         names = [list(self.channels), list(self.inputs)]
         index = pd.MultiIndex.from_product(names, names=["channel", "input"])

@@ -11,13 +11,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike
 from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
+from fowtio.formats.bounded import load_dataset
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     FLOATS_FREELY,
@@ -36,14 +37,12 @@ from fowtio.formats.hydro.common import (
     weights_per_body,
     without_weight,
 )
+from fowtio.lazy import xr
 from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
 from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients, Note, tabulated
 from model.hydro.contents import ADDITIONAL, SPRINGS, WEIGHT, HydroContents
-
-if TYPE_CHECKING:  # every deck needs this module, but few need xarray
-    import xarray as xr
 
 _FREQUENCY_DIMS = ("omega", "period", "freq", "wavenumber", "wavelength")
 _EXTRA_DIMS = ("water_depth", "rho", "g", "body_name", "forward_speed")
@@ -67,7 +66,7 @@ def read_capytaine(
     Capytaine's hydrostatic stiffness includes the weight. It is subtracted if `weight` is given or
     the file has mass properties; otherwise no stiffness is returned.
     """
-    data = _single_problem(path, _open(Path(path)))
+    data = _single_problem(path, load_dataset(Path(path)))
     frequency_dim, omega = _omega(path, data)
     names = list(_bodies(data["radiating_dof"].values))
     chosen = choose_bodies(path, body, names)
@@ -161,19 +160,6 @@ def _body(
         volume = mass / float(data["rho"])
     centre = _centre(path, data, "center_of_buoyancy")
     return HydroBody(position=point, volume=volume, centre_of_buoyancy=centre)
-
-
-def _open(path: Path) -> xr.Dataset:
-    import xarray as xr
-
-    if not path.is_file():
-        raise FormatError(path, hint="The file does not exist; check its name and folder")
-    try:
-        return xr.load_dataset(path)
-    except Exception as error:  # netCDF libraries raise many kinds for a damaged file
-        raise FormatError(
-            path, expected="a netCDF file", found=str(error).splitlines()[0] if str(error) else ""
-        ) from None
 
 
 def _single_problem(path: str | Path, data: xr.Dataset) -> xr.Dataset:
@@ -357,7 +343,6 @@ def write_capytaine(
     limits of the added mass; their excitation is not a number. The attributes `weight` and
     `springs` of the hydrostatic stiffness are "excluded", or "unknown" if the source did not tell.
     """
-    import xarray as xr
 
     from fowtio.formats.netcdf import write_dataset
 
@@ -432,12 +417,9 @@ def _recognises(path: Path, head: bytes) -> bool:
         return False
     if b"radiating_dof" in head:
         return True
-    import xarray as xr
-
     try:
-        with xr.open_dataset(path) as data:
-            return "radiating_dof" in data.dims
-    except Exception:
+        return "radiating_dof" in load_dataset(path).dims
+    except FormatError:
         return False
 
 

@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import yaml
 
 from fowtio.errors import FormatError
+from fowtio.formats.bounded import parse_yaml
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
@@ -53,8 +53,6 @@ _EVENTS = {
     "trough": np.pi,
     "zero down-crossing": -0.5 * np.pi,
 }
-_LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)  # builds only texts, lists and mappings
-_MAX_NESTING = 100  # the loader is recursive; OrcaFlex writes about ten levels
 YamlMapping = dict[str, Any]  # of texts, lists and further mappings
 
 
@@ -88,7 +86,7 @@ def read_orcaflex(
         The file is incomplete, has units other than SI, or has a constant added mass.
     """
     path = Path(path)
-    tree = _parse(path)
+    tree = parse_yaml(path, "\n".join(read_lines(path)), as_texts=True)
     units = _get(path, tree, "General", "UnitsSystem")
     if units != "SI":
         raise FormatError(
@@ -122,23 +120,6 @@ def read_orcaflex(
     fields |= {"density": density, "gravity": STANDARD_GRAVITY, "depth": depth}
     vessel_body = HydroBody(position=point, volume=volume, centre_of_buoyancy=buoyancy_centre)
     return coefficients(path, [vessel_body], repair=repair, **fields)
-
-
-def _parse(path: Path) -> Any:
-    """Return the YAML tree of a file, after checking that it is not nested too deeply to load."""
-    text, depth = "\n".join(read_lines(path)), 0
-    try:
-        for event in yaml.parse(text, _LOADER):
-            depth += isinstance(event, yaml.CollectionStartEvent)
-            depth -= isinstance(event, yaml.CollectionEndEvent)
-            if depth > _MAX_NESTING:
-                raise FormatError(path, expected=f"at most {_MAX_NESTING} levels", found="more")
-        return yaml.load(text, _LOADER)
-    except yaml.YAMLError as error:
-        mark = getattr(error, "problem_mark", None)
-        problem = getattr(error, "problem", None) or str(error).splitlines()[0]
-        hint = f"The YAML parser reports: {problem}. Is the file complete?"
-        raise FormatError(path, mark.line + 1 if mark else None, hint=hint) from None
 
 
 def _get(path: Path, tree: Any, *keys: str, kind: type = str) -> Any:

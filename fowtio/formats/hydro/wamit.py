@@ -16,8 +16,8 @@ from functools import partial
 from pathlib import Path
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike
-from scipy.interpolate import CubicSpline
 
 from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
@@ -515,7 +515,9 @@ def _interpolated(
         expected = f"the {len(omega)} finite periods of the added mass ({Path(path).stem}.1)"
         periods = f"{len(force_omega)} periods, not the same"
         raise FormatError(path, None, expected, periods, "Are both files complete?")
-    return CubicSpline(force_omega, force, axis=1)(np.clip(omega, force_omega[0], force_omega[-1]))
+    return scipy.interpolate.CubicSpline(force_omega, force, axis=1)(
+        np.clip(omega, force_omega[0], force_omega[-1])
+    )
 
 
 def wamit_table(

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import pandas as pd
 
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import write_csv
@@ -36,6 +35,7 @@ from fowtio.formats.metocean.table import (
     time_parts,
     times,
 )
+from fowtio.lazy import pd
 from model.describe import brief_repr
 from model.environment.sea import PERIOD_RATIOS
 

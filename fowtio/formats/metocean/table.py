@@ -6,14 +6,15 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from pathlib import Path
+from typing import TypeAlias
 
 import numpy as np
-import pandas as pd
-import xarray as xr
 
 from fowtio.errors import FormatError
+from fowtio.formats.bounded import load_dataset, open_workbook, sheet_rows
 from fowtio.formats.metocean.columns import is_unit, quantities_of, split_heading
 from fowtio.formats.text import read_bytes, read_lines
+from fowtio.lazy import pd
 
 _TIME_NAMES = (
     "time",
@@ -34,7 +35,7 @@ TIME_PARTS = {
     "hour": ("hour", "hh", "hr"),
     "minute": ("minute", "mn", "min", "mm"),
 }
-TableWithUnits = tuple[pd.DataFrame, dict[str, str]]
+TableWithUnits: TypeAlias = "tuple[pd.DataFrame, dict[str, str]]"
 
 
 def read_table(path: Path) -> TableWithUnits:
@@ -181,10 +182,11 @@ def split_line(line: str, separator: str | None) -> list[str]:
 
 def _spreadsheet(path: Path) -> TableWithUnits:
     """Return the first sheet as a DataFrame, and the units by heading if it has a row of them."""
-    try:
-        table = pd.read_excel(path, dtype=object)
-    except Exception as error:  # openpyxl has no common class of errors for damaged files
-        raise FormatError(path, expected="a readable spreadsheet", found=str(error)) from None
+    with open_workbook(path) as book:
+        rows = [[cell.value for cell in row] for row in sheet_rows(path, book.worksheets[0]) if row]
+    table = pd.DataFrame(rows, dtype=object)
+    if not table.empty:
+        table = table.iloc[1:].set_axis(table.iloc[0].fillna(""), axis=1)
     if table.empty:
         raise FormatError(path, expected="rows in the first sheet", found="none")
     table = table.rename(columns=str)
@@ -195,11 +197,7 @@ def _spreadsheet(path: Path) -> TableWithUnits:
 
 def _netcdf(path: Path) -> TableWithUnits:
     """Return the variables over time at a single location as a DataFrame, and their units."""
-    try:
-        with xr.open_dataset(path, decode_timedelta=False) as source:
-            data = source.load().squeeze(drop=True)
-    except Exception as error:  # the back ends raise errors of many kinds for damaged files
-        raise FormatError(path, expected="a readable netCDF file", found=str(error)) from None
+    data = load_dataset(path, "a readable netCDF file", decode_timedelta=False).squeeze(drop=True)
     time = next((n for n in data.variables if is_time(str(n)) or data[n].dtype.kind == "M"), None)
     if time is None:
         raise FormatError(

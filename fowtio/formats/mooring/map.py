@@ -41,6 +41,7 @@ _COLUMNS = {
 }
 _HEADER_LINES = 3  # of each section: title, names of the columns, and units
 _ANCHOR_ROW = re.compile(r"\s*\d+\s+fix(ed)?\s", re.IGNORECASE)
+_MOST_REPEATS = 72
 _KINDS = {"fix": "fixed", "fixed": "fixed", "vessel": "vessel", "connect": "connect"}
 _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
 # The first versions of MAP took the axial stiffness in kN. Files of later versions kept the heading
@@ -221,6 +222,9 @@ def _repeat(file: MooringFile) -> list[float]:
     """
     repeats = [(i, row) for i, row in file.rows["options"] if row[0].lower() == "repeat"]
     angles = [number_at(file.path, i, text) for i, row in repeats for text in row[1:]]
+    if len(angles) > _MOST_REPEATS:  # each angle copies all lines
+        expected = f"at most {_MOST_REPEATS} angles of repeat"
+        raise FormatError(file.path, repeats[-1][0], expected, str(len(angles)))
     copies = Counter(round(angle, 6) % 360 for angle in (0.0, *angles))
     if len(set(copies.values())) > 1:  # doubling all lines, as for pairs of tendons, is no mistake
         angle, count = copies.most_common(1)[0]

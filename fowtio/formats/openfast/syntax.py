@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import count
 from pathlib import Path
 
 from fowtio.errors import FormatError
@@ -13,6 +14,7 @@ from model.reuse import shared_results
 CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
 _FAST7_BANNER = re.compile(r"-+ FAST (INPUT|PLATFORM|TOWER|INDIVIDUAL BLADE) FILE")
 _COLUMN_NAMES = re.compile(r"\s*[A-Za-z][^\s,!]*(?:[\s,]+[A-Za-z][^\s,!]*){2,}\s*")
+MAX_INCLUDES = 200  # with @; files that include each other twice would double with every level
 _INCLUDE = re.compile(r"""\s*@\s*("[^"]*"|'[^']*'|\S+)(?:\s+(\d+)(?:-(\d+))?\b)?""")
 _NUMBER = r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eEdD][-+]?\d+|[-+]\d+)?"
 _LEADING_NUMBERS = re.compile(rf"(?:[\s,;]*(?:\d{{1,3}}\*)?{_NUMBER}(?![^\s,;!/]))+(?:;|/(?!\S))?")
@@ -26,18 +28,21 @@ _NAME_FIRST = re.compile(
 _ATTACHED_COMMENT = re.compile(r"^(\s*[-+.\w]+(?:\s+[\w()]+)?)!")
 
 
-def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
+def included_lines(path: Path) -> list[str]:
     """Return the lines of a file with each `@file [first[-last]]` replaced by the lines it names.
 
     The coordinates of an aerofoil (NumCoords) are not needed and not included.
 
-    `parents` are the files that include this one, by which a cycle is detected.
-
     Raises
     ------
     FormatError
-        A file is missing or includes itself.
+        A file is missing or includes itself, or there are more than `MAX_INCLUDES` inclusions.
     """
+    return _included_lines(path, (), count(1))
+
+
+def _included_lines(path: Path, parents: tuple[Path, ...], inclusions: Iterator[int]) -> list[str]:
+    """`parents` are the files that include this one, and `inclusions` counts those of all."""
     lines, parents = [], (*parents, path)
     for i, line in enumerate(read_lines(path), start=1):
         match = _INCLUDE.match(line) if "@" in line and "numcoords" not in line.lower() else None
@@ -52,9 +57,13 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
             raise FormatError(path, i, "an existing file to include", line, hint)
         if any(other.samefile(parent) for parent in parents):
             raise FormatError(path, i, "an existing file that does not include itself", line)
+        if next(inclusions) > MAX_INCLUDES:
+            raise FormatError(
+                parents[0], expected=f"at most {MAX_INCLUDES} inclusions", found="more"
+            )
         first = int(first_text or 1)
         last = int(last_text) if last_text else None
-        lines += included_lines(other, parents)[first - 1 : last]
+        lines += _included_lines(other, parents, inclusions)[first - 1 : last]
     return _with_usual_headings(lines)
 
 

@@ -6,20 +6,21 @@ import csv
 import re
 from collections import Counter
 from collections.abc import Sequence
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import islice, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
-import pandas as pd
 
 from fowtio.errors import FormatError
+from fowtio.formats.bounded import open_workbook, sheet_rows
 from fowtio.formats.csv_file import from_cell
 from fowtio.formats.format import head_lines
 from fowtio.formats.text import number, read_lines
 from fowtio.formats.units import channel_unit, frequency_unit, split_unit
+from fowtio.lazy import pd
 
 _WORKBOOKS = (".xlsx", ".xlsm")
 _SEPARATORS = (";", "\t", ",", "|", " ")
@@ -166,22 +167,13 @@ def _of_frame(frame: pd.DataFrame) -> Columns:
 
 def _of_workbook(path: Path, sheet: str, max_rows: int | None = None) -> Columns:
     """Read the named sheet, or else the one with the most rows."""
-    import openpyxl
 
-    try:
-        with closing(openpyxl.load_workbook(path, read_only=True, data_only=True)) as book:
-            names = book.sheetnames
-            chosen = sheet or max(book.worksheets, key=lambda s: s.max_row or 0).title
-            cells = (
-                list(book[chosen].iter_rows(1, max_rows, values_only=True))
-                if chosen in names
-                else []
-            )
-    except Exception as error:  # openpyxl has no common class of errors for damaged files
-        raise FormatError(path, expected="a readable workbook", found=str(error)) from None
-    if chosen not in names:
-        raise FormatError(path, expected=f"a sheet {sheet!r}", found=", ".join(names))
-
+    with open_workbook(path) as book:
+        names = book.sheetnames
+        chosen = sheet or max(book.worksheets, key=lambda s: s.max_row or 0).title
+        if chosen not in names:
+            raise FormatError(path, expected=f"a sheet {sheet!r}", found=", ".join(names))
+        cells = [[cell.value for cell in row] for row in sheet_rows(path, book[chosen], max_rows)]
     # The cells become tab-separated lines, so that the reader of text finds the headings.
     width = max(map(len, cells), default=0)
     texts = [["" if v is None else " ".join(str(v).split()) for v in row] for row in cells]

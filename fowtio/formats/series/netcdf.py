@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import h5py
 import numpy as np
-import xarray as xr
 
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.bounded import load_dataset
 from fowtio.formats.netcdf import write_dataset
 from fowtio.formats.timeseries import TimeSeries, checked_series, series_format
+from fowtio.lazy import h5py, xr
 
 _CONTENT = "time series of channels"
 
@@ -24,12 +24,7 @@ def read_series_netcdf(path: str | Path) -> TimeSeries:
         The file is not netCDF, or its variables are not finite values over an ascending time.
     """
     path = Path(path)
-    try:
-        data = xr.load_dataset(path, engine="h5netcdf", decode_times=False)
-    except Exception as error:  # netCDF libraries raise many kinds for a damaged file
-        raise FormatError(
-            path, expected="a netCDF file", found=str(error).splitlines()[0] if str(error) else ""
-        ) from None
+    data = load_dataset(path, decode_times=False)
     names = list(map(str, data.data_vars))
     if "time" not in data.coords or not names or any(data[n].dims != ("time",) for n in names):
         raise FormatError(path, expected="variables over time", found=", ".join(names) or "none")

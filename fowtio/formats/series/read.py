@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import TypeAlias
-
-import pandas as pd
 
 from fowtio.formats.by_products import refuse_summary
 from fowtio.formats.format import read_head
@@ -18,8 +17,9 @@ from fowtio.formats.series.hawc2 import HAWC2
 from fowtio.formats.series.netcdf import SERIES_NETCDF
 from fowtio.formats.series.table import SERIES_CSV, table_series
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.lazy import pd
 
-SeriesSource: TypeAlias = str | Path | pd.DataFrame | TimeSeries
+SeriesSource: TypeAlias = "str | Path | pd.DataFrame | TimeSeries"
 SERIES_FORMATS = (HAWC2, BLADED, OPENFAST_OUT, SERIES_NETCDF, SERIES_CSV)
 
 
@@ -58,7 +58,7 @@ def read_timeseries(
     """
     if isinstance(path, TimeSeries):
         return path
-    if not isinstance(path, pd.DataFrame):
+    if isinstance(path, str | os.PathLike) or not isinstance(path, pd.DataFrame):
         path = Path(path)
         if path.suffix.lower() == ".elev":  # its contents do not say what they are
             return read_elevation(path)

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
-import pandas as pd
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, read_head, span
@@ -17,6 +16,7 @@ from fowtio.formats.series.channels import WAVE, FileChannel, find_channel, si_f
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.series.record import RecordSetup
 from fowtio.formats.units import channel_unit, frequency_unit, froude_factor
+from fowtio.lazy import pd
 
 _ANGULAR = r"omega|ω|(angular|circular)[ _]?freq\w*\.?"
 _ABSCISSA = re.compile(rf"(wave[ _]?)?(f|freq\w*\.?|period\w*|{_ANGULAR})", re.IGNORECASE)

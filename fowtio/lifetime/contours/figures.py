@@ -6,9 +6,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import numpy as np
-from matplotlib import colormaps
-from matplotlib.colors import to_hex
 
+from fowtio.lazy import mpl
 from fowtio.lifetime.contours.pair import PairStudy
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.study import ContourStudy
@@ -59,7 +58,9 @@ def _isolines(study: ContourStudy) -> Drawing:
         labelled = np.linspace(0, count - 1, 6).round()  # the legend names at most six isolines
         for k, item in enumerate(study.isolines):
             text = f"{item.hub_wind_speed:g} m/s" if k in labelled else ""
-            curves.append(_isoline(item.line, text, to_hex(colormaps["viridis"](k / count))))
+            curves.append(
+                _isoline(item.line, text, mpl.colors.to_hex(mpl.colormaps["viridis"](k / count)))
+            )
 
     # Mark and connect the sea states of largest Hs, for the return period and for one year.
     for isolines, years, colour in (

@@ -9,14 +9,13 @@ from dataclasses import replace
 from html import escape
 from pathlib import Path
 
-import jinja2
-
 from fowtio import __version__
 from fowtio.alerts import require_plausible
 from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.errors import ModelError
+from fowtio.lazy import jinja2
 from fowtio.progress import entry_point
 from fowtio.report.quantities import display_unit, panel_label
 from fowtio.report.serialise import plain

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import numpy as np
-from scipy.optimize import isotonic_regression
+import scipy
 
 from fowtio.analysis.load_case_points import OperatingPoints, modal_points
 from fowtio.analysis.model import Model
@@ -18,6 +18,7 @@ from fowtio.report import chart
 from fowtio.report.chart import Axis, Chart, Curve, Marker, Panel, Plot
 from fowtio.report.document import Figures, Section
 from fowtio.report.drawing import Drawing
+from fowtio.report.plot import chart_figure
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, columns, damping_cell
 from fowtio.study.building.model import build
@@ -79,8 +80,6 @@ class Campbell:
         varies. `ax` takes matplotlib axes: one for the frequencies of each panel, or two for its
         frequencies and damping.
         """
-        from fowtio.report.plot import chart_figure  # loads matplotlib
-
         return chart_figure(campbell_chart([self, *others], axis, max_frequency), ax)
 
     def tables(self, max_frequency: float = np.inf) -> list[Table]:
@@ -405,7 +404,7 @@ def _spread_labels(wanted: np.ndarray, line_height: float) -> np.ndarray:
     up. They cannot overlap if the shifts never decrease, which the isotonic regression ensures.
     """
     stacked = line_height * (np.arange(len(wanted)) + 0.5)
-    shift = isotonic_regression(wanted - stacked).x
+    shift = scipy.optimize.isotonic_regression(wanted - stacked).x
     room_above = 1 - line_height * len(wanted)
     return stacked + np.clip(shift, 0.0, room_above)
 

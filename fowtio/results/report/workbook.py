@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
-import pandas as pd
 
 from fowtio import __version__
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.lazy import pd
 from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import ROW, Table, columns, joined
 from fowtio.report.workbook import Numbers

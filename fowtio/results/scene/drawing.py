@@ -5,16 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
-from matplotlib.axes import Axes
-from matplotlib.collections import LineCollection, PolyCollection
-from matplotlib.colors import to_rgb
-from matplotlib.figure import Figure
-from matplotlib.patches import Polygon
-from matplotlib.ticker import MaxNLocator
 
+from fowtio.lazy import mpl
 from fowtio.report.chart import BLUE, GREY, INK, SKY
 from fowtio.report.drawing import Drawing
-from fowtio.report.plot import HULL, view_axes
+from fowtio.report.plot import HULL, styled, view_axes
 from fowtio.results.scene.geometry import Scene
 from fowtio.results.scene.panels import joined, level_circle, normals
 
@@ -23,9 +18,10 @@ LIGHT = np.array([-0.55, 0.6, 0.58])  # in the axes of the view: right, up, towa
 _UNDER_WATER, _WATER, _ABOVE_WATER = 1, 2, 3  # order of painting
 
 
+@styled
 def draw_scene(scene: Scene) -> Drawing:
     """Draw the floating turbine, its hull in close-up, and a side view with the mooring lines."""
-    figure = Figure(figsize=(11.0, 5.6))
+    figure = mpl.figure.Figure(figsize=(11.0, 5.6))
     draw_turbine(figure.add_axes((0.01, 0.01, 0.41, 0.93)), scene)
     _draw_hull(figure.add_axes((0.46, 0.47, 0.53, 0.47)), scene)
     _draw_side(figure.add_axes((0.51, 0.09, 0.47, 0.32)), scene)
@@ -43,7 +39,7 @@ def draw_scene(scene: Scene) -> Drawing:
     return Drawing(name="system", group="system", title=title, caption=caption, figure=figure)
 
 
-def draw_turbine(axes: Axes, scene: Scene) -> None:
+def draw_turbine(axes: mpl.axes.Axes, scene: Scene) -> None:
     """Draw the whole floating turbine obliquely from upwind."""
     view = view_axes(-28.0, 12.0)
     _draw_oblique(
@@ -51,7 +47,7 @@ def draw_turbine(axes: Axes, scene: Scene) -> None:
     )
 
 
-def _draw_hull(axes: Axes, scene: Scene) -> None:
+def _draw_hull(axes: mpl.axes.Axes, scene: Scene) -> None:
     """Draw the hull with the lowest part of the tower."""
     tower_z = scene.tower[..., 2]
     stub = scene.tower[tower_z.min(axis=1) <= tower_z.min() + 1e-6]  # the lowest ring of panels
@@ -65,7 +61,7 @@ def _draw_hull(axes: Axes, scene: Scene) -> None:
 
 
 def _draw_oblique(
-    axes: Axes, scene: Scene, view: np.ndarray, turbine: Sequence[np.ndarray], reach: float
+    axes: mpl.axes.Axes, scene: Scene, view: np.ndarray, turbine: Sequence[np.ndarray], reach: float
 ) -> None:
     """Draw the hull, the surfaces in `turbine`, and a disc of water with the lines within it.
 
@@ -80,7 +76,9 @@ def _draw_oblique(
     lowest = hull_points[:, 2].min() - 0.15 * reach
     lines = [_within(line, reach, lowest) for line in scene.lines]
     _draw_bodies(axes, scene, view, turbine, lines)
-    axes.add_patch(Polygon(water @ view[:, :2], color=SKY, alpha=0.3, lw=0, zorder=_WATER))
+    axes.add_patch(
+        mpl.patches.Polygon(water @ view[:, :2], color=SKY, alpha=0.3, lw=0, zorder=_WATER)
+    )
 
     # The limits of the axes enclose the bodies and the water. The label stands below them all.
     screen_points = (
@@ -104,7 +102,7 @@ def _within(line: np.ndarray, reach: float, lowest: float) -> np.ndarray:
     return fine
 
 
-def _draw_side(axes: Axes, scene: Scene) -> None:
+def _draw_side(axes: mpl.axes.Axes, scene: Scene) -> None:
     """Draw the turbine, its mooring lines, the water and the seabed in the x-z plane."""
     _draw_bodies(
         axes, scene, view_axes(turn=-90.0, elevation=0.0), [scene.tower, scene.rotor], scene.lines
@@ -119,11 +117,11 @@ def _draw_side(axes: Axes, scene: Scene) -> None:
     axes.set(xlabel="x [m]", ylabel="z [m]", facecolor="none")
     axes.grid(False)
     for axis in (axes.xaxis, axes.yaxis):
-        axis.set_major_locator(MaxNLocator("auto", steps=[1, 2, 5, 10], min_n_ticks=1))
+        axis.set_major_locator(mpl.ticker.MaxNLocator("auto", steps=[1, 2, 5, 10], min_n_ticks=1))
 
 
 def _draw_bodies(
-    axes: Axes,
+    axes: mpl.axes.Axes,
     scene: Scene,
     view: np.ndarray,
     turbine: Sequence[np.ndarray],
@@ -136,15 +134,21 @@ def _draw_bodies(
     to_screen = view[:, :2]
     moorings = [line @ to_screen for line in lines]
     outline = [curve @ to_screen for curve in scene.shape.outline]
-    axes.add_collection(LineCollection(moorings, colors=BLUE, linewidths=1.0, zorder=0.5))
-    axes.add_collection(LineCollection(outline, colors=GREY, linewidths=1.0, linestyles="--"))
+    axes.add_collection(
+        mpl.collections.LineCollection(moorings, colors=BLUE, linewidths=1.0, zorder=0.5)
+    )
+    axes.add_collection(
+        mpl.collections.LineCollection(outline, colors=GREY, linewidths=1.0, linestyles="--")
+    )
 
     panels = joined([scene.hull, *turbine])  # (panels, 4 corners, 3)
     is_hull = np.arange(len(panels))[:, None] < len(scene.hull)
     normal = normals(panels) @ view
     normal /= np.maximum(np.linalg.norm(normal, axis=1, keepdims=True), 1e-300)
     brightness = 0.68 + 0.32 * normal @ LIGHT  # ambient and diffuse light
-    colours = np.where(is_hull, to_rgb(HULL), to_rgb(WHITE_PAINT)) * brightness[:, None].clip(0, 1)
+    colours = np.where(
+        is_hull, mpl.colors.to_rgb(HULL), mpl.colors.to_rgb(WHITE_PAINT)
+    ) * brightness[:, None].clip(0, 1)
 
     towards_viewer = 2
     projected = panels @ view
@@ -154,6 +158,8 @@ def _draw_bodies(
     is_wet = panels[visible, :, 2].mean(axis=1) < -1e-6
     for part, layer in ((visible[is_wet], _UNDER_WATER), (visible[~is_wet], _ABOVE_WATER)):
         polygons = projected[part, :, :2]
-        faces = PolyCollection(polygons, color=colours[part], linewidths=0.3, zorder=layer)
+        faces = mpl.collections.PolyCollection(
+            polygons, color=colours[part], linewidths=0.3, zorder=layer
+        )
         faces.set_rasterized(True)  # thousands of polygons would double the size of a report
         axes.add_collection(faces)

@@ -16,6 +16,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
+from fowtio.formats.bounded import parse_toml
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
 from fowtio.study.hull.members import (
@@ -173,11 +174,16 @@ _BEM = (
     named("frequency_low", number("rad/s", above=0), "lowest frequency", 0.05),
     named("frequency_high", number("rad/s", above=0), "highest frequency", 3.0),
     named(
-        "frequency_count", number(whole=True, minimum=2), "number of evenly spaced frequencies", 60
+        "frequency_count",
+        number(whole=True, minimum=2, maximum=2000),
+        "number of evenly spaced frequencies",
+        60,
     ),
     named("headings", replace(numbers(), unit="deg"), "directions of the waves", _HEADINGS),
     named("panel_size", LENGTH, "length of a panel on the coarse mesh", 4.0),
-    named("around", number(whole=True, minimum=4), "number of panels around a column", 16),
+    named(
+        "around", number(whole=True, minimum=4, maximum=256), "number of panels around a column", 16
+    ),
     named(
         "method",
         choice(("direct", "indirect")),
@@ -228,7 +234,12 @@ _MOORING = (
     ),
     named("fairleads", PLACES, "of a hull of members; lines repeats them around the z axis", None),
     named("anchors", PLACES, "one for each of the fairleads, if they are given", None),
-    named("lines", number(whole=True, minimum=3), "number of lines, 3, or of tendons, 4", None),
+    named(
+        "lines",
+        number(whole=True, minimum=3, maximum=48),
+        "number of lines, 3, or of tendons, 4",
+        None,
+    ),
     named("first_line", number("deg"), "direction of the first line, 180: upwind", np.pi),
     named("fairlead_radius", LENGTH, "distance of the fairleads from the z axis", None),
     named("fairlead_depth", _ZERO, "depth of the fairleads", None),
@@ -494,10 +505,7 @@ def _text_and_data(path: Path, changes: Mapping[str, float]) -> tuple[str, dict[
     if path.suffix.lower() != ".toml":
         return "", {"kind": "mesh", "file": path.name}
     text = changed_hull(path, changes)
-    try:
-        return text, tomllib.loads(text)
-    except tomllib.TOMLDecodeError as error:
-        raise FormatError(path, expected="TOML", found=str(error)) from None
+    return text, parse_toml(path, text)
 
 
 def _checked_tables(

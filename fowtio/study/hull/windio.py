@@ -16,10 +16,11 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import yaml
 
 from fowtio.errors import CaseError, FormatError, Problem
+from fowtio.formats.bounded import parse_yaml
 from fowtio.formats.text import read_text
+from fowtio.lazy import yaml
 from fowtio.study.hull.members import SEA_WATER, GivenLines, member_line, sound_hull
 from model.conventions import about_axis
 from model.hydro.strip.shape import between
@@ -89,10 +90,7 @@ def read_windio(path: Path) -> WindioFloater:
         A joint, a member, the moorings or the tower cannot be used.
     """
     text = read_text(path)
-    try:
-        data = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-    except yaml.YAMLError as error:
-        raise FormatError(path, expected="YAML", found=str(error)) from None
+    data = parse_yaml(path, text)
     components = data.get("components") if isinstance(data, dict) else None
     if not isinstance(components, dict) or not isinstance(components.get(_READ[0]), dict):
         expected = "a windIO turbine with components: floating_platform"

@@ -7,7 +7,7 @@ from dataclasses import MISSING, dataclass, fields, replace
 from typing import Any, NamedTuple
 
 import numpy as np
-from scipy.optimize import minimize_scalar
+import scipy
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import CaseError, Problem
@@ -147,7 +147,7 @@ class KnownTurbine:
             forces = mass[dofs.index("tower_fa1")] @ accelerations
             return forces @ forces
 
-        return minimize_scalar(
+        return scipy.optimize.minimize_scalar(
             squared_tower_force, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}
         ).x
 

@@ -12,8 +12,7 @@ from dataclasses import dataclass
 from functools import cache
 
 import numpy as np
-from scipy.optimize import brentq, least_squares, lsq_linear
-from scipy.stats import chi2
+import scipy
 
 LEVEL = 0.95
 STEP = 0.03  # relative, of the differences; a change of the frequency grid moves σ by about 0.1 %
@@ -49,7 +48,7 @@ class ParameterEstimate:
     @property
     def probability(self) -> float:
         """Of a larger χ² if the model and the standard errors are right."""
-        return float(chi2.sf(self.chi_square, max(self.freedom, 1)))
+        return float(scipy.stats.chi2.sf(self.chi_square, max(self.freedom, 1)))
 
 
 def estimate(
@@ -95,7 +94,7 @@ def estimate(
     # The solver gets v = u + 1, because its first trust radius is the norm of the start. Its
     # Jacobian has the rows of `with_prior`: the residuals, I / PRIOR, and zeros for _OFFSET.
     margin = np.minimum(SMALL, np.ptp(limits, axis=0) / 4)
-    solution = least_squares(
+    solution = scipy.optimize.least_squares(
         lambda v: with_prior(v - 1),
         x0=1 + prior.clip(lower + margin, upper - margin),
         jac=lambda v: np.vstack([jacobian_at(v - 1), np.eye(len(v) + 1, len(v)) / PRIOR]),
@@ -124,7 +123,7 @@ def estimate(
     freedom = len(misfit) - int(np.linalg.matrix_rank(jacobian * inside_bounds, NO_EFFECT))
 
     # A confidence interval ends where χ² has risen by this much above its minimum.
-    allowed_rise = chi2.ppf(LEVEL, 1) * max(chi_square / max(freedom, 1), 1.0)
+    allowed_rise = scipy.stats.chi2.ppf(LEVEL, 1) * max(chi_square / max(freedom, 1), 1.0)
     to_ends = [_profile(jacobian, misfit, limits - u, k, allowed_rise) for k in range(len(u))]
     return ParameterEstimate(
         value=(u * size).clip(*bounds),
@@ -146,7 +145,7 @@ def _gauss_newton_step(
     """
     lower, upper = limits
     target = jacobian @ u - residuals
-    stepped = lsq_linear(jacobian, target, bounds=limits, method="bvls").x
+    stepped = scipy.optimize.lsq_linear(jacobian, target, bounds=limits, method="bvls").x
     return stepped.round(9).clip(lower, upper)
 
 
@@ -172,11 +171,14 @@ def _profile(
         """Return the growth of χ² less `rise`, which is zero at an end of the interval."""
         residuals = misfit + step * jacobian[:, k]
         if others.any():
-            refit = lsq_linear(
+            refit = scipy.optimize.lsq_linear(
                 jacobian[:, others], -residuals, bounds=limits[:, others], method="bvls"
             )
             residuals = refit.fun  # those that remain after the refit
         return residuals @ residuals - misfit @ misfit - rise
 
     ends = limits[:, k].clip(max=UNBOUNDED)  # the search for the root needs a finite bracket
-    return [brentq(excess, 0, e) if excess(e) > 0 else limits[i, k] for i, e in enumerate(ends)]
+    return [
+        scipy.optimize.brentq(excess, 0, e) if excess(e) > 0 else limits[i, k]
+        for i, e in enumerate(ends)
+    ]

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
-from scipy.signal import periodogram
+import scipy
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
@@ -195,7 +195,9 @@ class RecordObservation:
 
     def _periodogram(self, series: list[np.ndarray], taper: float = 0.1) -> np.ndarray:
         """Variances (k,) at `_omega`."""
-        periodograms = [periodogram(y, window=("tukey", taper), nfft=self._size)[1] for y in series]
+        periodograms = [
+            scipy.signal.periodogram(y, window=("tukey", taper), nfft=self._size)[1] for y in series
+        ]
         return np.average(periodograms, axis=0, weights=list(map(len, series))) / self._size
 
     @cached_property

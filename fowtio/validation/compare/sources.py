@@ -7,7 +7,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -18,6 +17,7 @@ from fowtio.formats.series.channels import NOTE, WAVE, WIND, ChannelFinding
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, read_frequency_table
+from fowtio.lazy import xr
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
 from fowtio.results.study_results import StudyResults, run_study
@@ -38,9 +38,6 @@ from model.environment.sea import moments
 from model.loads.fatigue import stress_moments
 from model.loads.statistics import STATISTIC_KEYS, moment_statistics
 from model.timeseries.estimation import choose_segment, estimate
-
-if TYPE_CHECKING:
-    import xarray as xr
 
 _FREE_PERIOD = 2e6 * np.pi  # s; a longer natural period belongs to a motion without stiffness
 TIME_SERIES = "time series"

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
-import pandas as pd
 
 from fowtio.atomic import atomic_folder
 from fowtio.formats.csv_file import write_csv
+from fowtio.lazy import pd
 from fowtio.report.chart import (
     BLUE,
     FULL,

@@ -8,7 +8,7 @@ from hashlib import sha256
 from pathlib import Path
 
 import numpy as np
-from scipy.stats import circmean
+import scipy
 
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
@@ -252,7 +252,9 @@ def _infer_parked(
     if speed is not None and np.ptp(np.cumsum(speed)) * step > _LOCKED:
         return replace(parked, idling=True, azimuth=None)
     if "Azimuth" in channels:
-        return replace(parked, azimuth=_whole_degrees(circmean(channels["Azimuth"])) % (2 * np.pi))
+        return replace(
+            parked, azimuth=_whole_degrees(scipy.stats.circmean(channels["Azimuth"])) % (2 * np.pi)
+        )
     return parked
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 import numpy as np
-from scipy.integrate import cumulative_trapezoid
+import scipy
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
@@ -343,7 +343,7 @@ def _check_scale(
         f"{source}: the waves have Hs = {4 * waves.std():.3g} m and a median period of"
         f" {period:.3g} s"
     )
-    energy = cumulative_trapezoid(spectrum, result.omega, initial=0)
+    energy = scipy.integrate.cumulative_trapezoid(spectrum, result.omega, initial=0)
     expected = 2 * np.pi / np.interp(energy[-1] / 2, energy, result.omega)
     if not 0.5 < period / expected < 2:
         raise ModelError(

@@ -8,8 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from scipy.integrate import cumulative_trapezoid
-from scipy.interpolate import CubicSpline
+import scipy
 
 from fowtio.analysis.load_case_points import OperatingPoint
 from fowtio.analysis.turbine_point import ControlledPoint
@@ -174,7 +173,9 @@ def _without_harmonics(
     """
     if not point.system.linear_turbine.rotates:
         return load
-    azimuth = cumulative_trapezoid(records.rotor["RotSpeed"][k], dx=records.step, initial=0)
+    azimuth = scipy.integrate.cumulative_trapezoid(
+        records.rotor["RotSpeed"][k], dx=records.step, initial=0
+    )
     angle = np.outer(azimuth, point.structure.rotor.blades * np.arange(1, _PASSAGES + 1))
     harmonics = np.hstack([np.cos(angle), np.sin(angle)])
     return load - harmonics @ np.linalg.lstsq(harmonics, load - load.mean())[0]
@@ -298,7 +299,7 @@ def _flapping(point: OperatingPoint, known: Mapping[str, np.ndarray], step: floa
 def rate(series: np.ndarray, step: float) -> np.ndarray:
     """Return the rate of change of a series (t,)."""
     time = np.arange(len(series)) * step
-    return CubicSpline(time, series).derivative()(time)
+    return scipy.interpolate.CubicSpline(time, series).derivative()(time)
 
 
 def _slow(series: np.ndarray, step: float) -> np.ndarray:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from scipy.ndimage import map_coordinates
+import scipy
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
@@ -108,7 +108,9 @@ def wind_over_rotor(
     row = (field.hub_height + up - field.z[0]) / (field.z[1] - field.z[0])
     column = (sideways - field.y[0]) / (field.y[1] - field.y[0])
     index = np.broadcast_arrays(sample, row, column)
-    wind = map_coordinates(field.velocity[..., 0], index, float, order=1, mode="nearest")
+    wind = scipy.ndimage.map_coordinates(
+        field.velocity[..., 0], index, float, order=1, mode="nearest"
+    )
     return np.average(wind.mean(axis=1), axis=1, weights=rotor.weight * rotor.step)
 
 

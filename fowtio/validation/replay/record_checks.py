@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
-from scipy.integrate import trapezoid
+import scipy
 
 from fowtio.formats.series.channels import ERROR, MISMATCH, WAVE, ChannelFinding
 from fowtio.formats.series.record import file_name
@@ -157,11 +157,13 @@ def _sea_findings(model: TransferModel, records: Records) -> list[ChannelFinding
     """Report recorded waves whose height or period is not that of the load case."""
 
     def mean_frequency(hertz: np.ndarray, density: np.ndarray) -> float:
-        return trapezoid(hertz * density, hertz) / trapezoid(density, hertz)
+        return scipy.integrate.trapezoid(hertz * density, hertz) / scipy.integrate.trapezoid(
+            density, hertz
+        )
 
     spectrum = model.waves.sum(axis=0)
     waves = records.cut_waves
-    expected_variance = trapezoid(spectrum, model.frequency)
+    expected_variance = scipy.integrate.trapezoid(spectrum, model.frequency)
     variance = float(np.mean([elevation.var() for elevation in waves]))
     if expected_variance <= 0 or variance <= 0:
         return []
@@ -184,7 +186,7 @@ def _sea_findings(model: TransferModel, records: Records) -> list[ChannelFinding
     frequency = mean_frequency(recorded.frequency, recorded.input_spectrum)
     # Each band of the width 1 / duration has an independent variance that scatters by its mean.
     leverage = (model.frequency / expected_frequency - 1) * spectrum / expected_variance
-    standard_error = np.sqrt(trapezoid(leverage**2, model.frequency) / duration)
+    standard_error = np.sqrt(scipy.integrate.trapezoid(leverage**2, model.frequency) / duration)
     if abs(frequency / expected_frequency - 1) > max(allowed, 3 * standard_error):
         text = (
             f"the wave period differs: the mean frequency is {frequency:.4g} Hz in the reference, "

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
-from scipy.integrate import cumulative_trapezoid
+import scipy
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
@@ -331,6 +331,6 @@ def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> 
     """
     step = 2 * np.pi * frequency[0]
     edges = 2 * np.pi * np.append(frequency, frequency[-1] + frequency[0]) - step / 2
-    cumulative = cumulative_trapezoid(spectra * 2 * np.pi, omega, axis=0, initial=0)
+    cumulative = scipy.integrate.cumulative_trapezoid(spectra * 2 * np.pi, omega, axis=0, initial=0)
     means = np.diff(interpolated(cumulative, omega, edges / (2 * np.pi)), axis=0) / step
     return np.maximum(means, 0.0)  # rounding

@@ -14,8 +14,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.optimize import minimize_scalar
 
 from model.environment.metocean.joint_distribution import (
     HEIGHT,
@@ -236,7 +236,9 @@ def _minimise(
 ) -> float:
     """Return the position of the smallest value of a function between bounds."""
     options = {"xatol": tolerance}
-    return float(minimize_scalar(function, bounds=bounds, method="bounded", options=options).x)
+    return float(
+        scipy.optimize.minimize_scalar(function, bounds=bounds, method="bounded", options=options).x
+    )
 
 
 def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> Classes:

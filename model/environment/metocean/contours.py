@@ -15,8 +15,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.spatial import HalfspaceIntersection
 from scipy.special import log_ndtr, ndtri
 
 from model.conventions import HOURS_PER_YEAR, unit_vector
@@ -415,6 +415,6 @@ def _tangent_polygon(states: NDArray, beyond: int, count: int) -> NDArray:
     distance = np.array([np.partition(projection, rank)[rank] for projection in projections])
 
     half_planes = np.column_stack([normals, -distance])  # normal · x - distance ≤ 0
-    corners = HalfspaceIntersection(half_planes, np.zeros(2)).intersections
+    corners = scipy.spatial.HalfspaceIntersection(half_planes, np.zeros(2)).intersections
     counter_clockwise = corners[np.argsort(np.arctan2(corners[:, 1], corners[:, 0]))]
     return mean + std * np.vstack([counter_clockwise, counter_clockwise[:1]])

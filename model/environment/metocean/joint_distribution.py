@@ -19,8 +19,8 @@ from types import MappingProxyType
 from typing import Any
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.optimize import brentq
 from scipy.special import log_ndtr, ndtri_exp
 
 FORMS = {"constant": 1, "power": 3, "exponential": 3, "hyperbolic": 3}
@@ -547,7 +547,9 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
         low, high = float(np.min(conditional)), float(np.max(conditional))
         if low == high:
             return low
-        return float(np.sinh(brentq(excess, np.arcsinh(low), np.arcsinh(high), xtol=1e-11)))
+        return float(
+            np.sinh(scipy.optimize.brentq(excess, np.arcsinh(low), np.arcsinh(high), xtol=1e-11))
+        )
 
 
 def _given_states(

@@ -14,10 +14,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import block_diag
-from scipy.sparse import coo_array
-from scipy.sparse.csgraph import connected_components
 
 from model.conventions import PLATFORM_DOFS, freeze
 from model.frequencies import midpoints
@@ -143,6 +142,7 @@ def fit_radiation(
     # The mask `known.nodes` selects the frequencies of the data.
     inertia = omega[known.nodes][-1] * np.abs(np.diag(infinite_added_mass(hydro)))
     significant = _significant(np.abs(k[known.nodes].real).max(axis=0), inertia)
+    significant &= responses.compliance.any()  # a locked platform radiates no waves
     blocks = _blocks(significant)
     per_error = responses.to_radiation(omega)
     first_fits = [_fit_block(known, per_error, block) for block in blocks]
@@ -245,7 +245,9 @@ def _significant(peak: NDArray, inertia: NDArray) -> NDArray:
 
 def _blocks(significant: NDArray) -> list[list[int]]:
     """Return the groups of degrees of freedom that significant pairs connect."""
-    count, label = connected_components(coo_array(significant), directed=False)
+    count, label = scipy.sparse.csgraph.connected_components(
+        scipy.sparse.coo_array(significant), directed=False
+    )
     groups = [[int(i) for i in np.flatnonzero(label == k)] for k in range(count)]
     return [g for g in groups if significant[np.ix_(g, g)].any()]
 

@@ -11,9 +11,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 from scipy.linalg import block_diag, eigvals
-from scipy.optimize import nnls
 
 from model.frequencies import midpoints
 from model.state_space.rational import RationalFit, frequency_response, realisation
@@ -278,7 +278,7 @@ def _minimum_change(root: NDArray, planes: NDArray, levels: NDArray) -> tuple[ND
     matrix = np.concatenate([(g / length[:, None]).T, h[None] / largest])
     target = np.zeros(len(matrix))
     target[-1] = 1.0
-    u, _ = nnls(matrix, target, maxiter=200 * len(h) + 200)
+    u, _ = scipy.optimize.nnls(matrix, target, maxiter=200 * len(h) + 200)
     r = matrix @ u - target
     y = -largest * r[:-1] / r[-1]
     return root @ y, u > 0

@@ -16,9 +16,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.interpolate import CubicSpline
-from scipy.optimize import brentq
 
 from model.turbine.aero.performance import RotorPerformance
 from model.turbine.structure.turbine import TurbineMatrices
@@ -142,7 +141,7 @@ def _pitch_of_thrust(
         )
 
     # The thrust at each pitch of the table, less the wanted thrust
-    coefficient = CubicSpline(rotor.tip_speed_ratio, rotor.thrust)(ratio)
+    coefficient = scipy.interpolate.CubicSpline(rotor.tip_speed_ratio, rotor.thrust)(ratio)
     excess = rotor.pressure_area * wind_speed**2 * coefficient - thrust
     peak = int(np.argmax(excess))
     if excess[peak] <= 0:
@@ -154,4 +153,8 @@ def _pitch_of_thrust(
             f"at {wind_speed:g} m/s"
         )
     crossed = peak + int(below[0])
-    return brentq(CubicSpline(rotor.pitch, excess), rotor.pitch[crossed - 1], rotor.pitch[crossed])
+    return scipy.optimize.brentq(
+        scipy.interpolate.CubicSpline(rotor.pitch, excess),
+        rotor.pitch[crossed - 1],
+        rotor.pitch[crossed],
+    )

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.spatial.transform import Rotation
 
 from model.conventions import euler_angles
 from model.dynamics.dofs import reindex
@@ -199,7 +199,7 @@ def _euler_residual(orientation: NDArray, mean: NDArray, change: NDArray) -> NDA
     These Euler angles are not linear in the rotations of this model, which are `mean` (3,) plus
     `change` (instants, 3) and give the rotation matrices `orientation` (instants, 3, 3).
     """
-    angles = Rotation.from_matrix(orientation).as_euler("ZYX")[:, ::-1]
+    angles = scipy.spatial.transform.Rotation.from_matrix(orientation).as_euler("ZYX")[:, ::-1]
     mean_angles, jacobian = euler_angles(mean)
     angles -= mean_angles + change @ jacobian.T
     return angles

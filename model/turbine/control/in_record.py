@@ -10,8 +10,8 @@ from dataclasses import dataclass, replace
 from functools import reduce
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.integrate import cumulative_trapezoid
 
 from model import fourier
 from model.dynamics.dofs import Dofs, reindex
@@ -90,7 +90,9 @@ class RecordedWind(Force, NonlinearForce):
             return np.interp(self.time, self.record.time(WIND_STEP), self.given_azimuth)
         variation = reindex(motion, self.dofs, ("rotor_speed",))[:, 0]
         speed = self.turbine.matrices.rotor_speed + self.record.series(variation, self.step)
-        return self.given_azimuth + cumulative_trapezoid(speed, self.time, initial=0.0)
+        return self.given_azimuth + scipy.integrate.cumulative_trapezoid(
+            speed, self.time, initial=0.0
+        )
 
     @abstractmethod
     def turbulent(self, motion: NDArray) -> NDArray:

@@ -14,8 +14,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.interpolate import RegularGridInterpolator
 
 from model.reuse import cached_property, read_only, shared_results
 from model.turbine.aero.dynamic_inflow import DynamicInflow
@@ -128,7 +128,9 @@ class ControlledRotor:
         known = self.estimator_performance or self.performance
         axes = known.tip_speed_ratio, known.pitch
         grid = uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
-        return coefficient_table(grid, RegularGridInterpolator(axes, known.power)(np.ix_(*grid)))
+        return coefficient_table(
+            grid, scipy.interpolate.RegularGridInterpolator(axes, known.power)(np.ix_(*grid))
+        )
 
     @cached_property
     def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:

@@ -11,8 +11,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.interpolate import RectBivariateSpline
 
 from model.turbine.aero.blade_element import BladeElementRotor, rotor_loads
 from model.turbine.aero.performance import RotorPerformance
@@ -97,11 +97,13 @@ class StoppingRotor:
         )
 
 
-def _spline(values: NDArray) -> RectBivariateSpline:
-    return RectBivariateSpline(_RATIOS, _PITCHES, values)
+def _spline(values: NDArray) -> scipy.interpolate.RectBivariateSpline:
+    return scipy.interpolate.RectBivariateSpline(_RATIOS, _PITCHES, values)
 
 
-def continued(table: CoefficientTable, beyond: RectBivariateSpline) -> CoefficientTable:
+def continued(
+    table: CoefficientTable, beyond: scipy.interpolate.RectBivariateSpline
+) -> CoefficientTable:
     """Extend the table of one rotor coefficient to feather and standstill, for a shutdown.
 
     The cells of `table` keep their values. The new cells come from `beyond`, a spline of the same

@@ -9,8 +9,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.optimize import lsq_linear
 
 from model.conventions import PLATFORM_DOFS, rigid_mass
 from model.dynamics.rigid_body import RigidBody
@@ -130,7 +130,9 @@ def _fit_mass_matrix(mass: NDArray, basis: NDArray, positive: NDArray) -> NDArra
     target = (mass / entry_scale).ravel()
     column_norm = np.linalg.norm(equations, axis=0)
     lowest = np.where(positive, 1e-6, -np.inf)
-    solution = lsq_linear(equations / column_norm, target, bounds=(lowest, np.inf), method="bvls")
+    solution = scipy.optimize.lsq_linear(
+        equations / column_norm, target, bounds=(lowest, np.inf), method="bvls"
+    )
     return solution.x / column_norm
 
 

@@ -18,9 +18,9 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 from scipy.linalg import eig
-from scipy.optimize import linear_sum_assignment
 
 from model.describe import brief_repr
 from model.dynamics.modes import DRIFT, STANDSTILL, Modes
@@ -163,7 +163,7 @@ def _names(
     # family are numbered in their order, in place of the #.
     names = []
     order = Counter[str]()
-    _, dof_of_mode = linear_sum_assignment(score.T, maximize=True)
+    _, dof_of_mode = scipy.optimize.linear_sum_assignment(score.T, maximize=True)
     for k in dof_of_mode:
         order[families[k]] += 1
         names.append(families[k].replace("#", str(order[families[k]])))
@@ -227,7 +227,10 @@ def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
         mac_with_end, score = _successor_scores(points, ends, modes)
 
         # The best assignment continues the tracks, and a mode without a match begins a new one.
-        pairs = zip(*linear_sum_assignment(score.clip(_MIN_SCORE), maximize=True), strict=True)
+        pairs = zip(
+            *scipy.optimize.linear_sum_assignment(score.clip(_MIN_SCORE), maximize=True),
+            strict=True,
+        )
         track_of_mode = {k: t for t, k in pairs if score[t, k] > _MIN_SCORE}
         for k, t in track_of_mode.items():
             tracks[t].append(_TrackedMode(p, k, mac_with_end[t, k]))
@@ -283,7 +286,7 @@ def _track_names(tracks: Sequence[Sequence[str]]) -> list[str]:
 
     # A track whose names all go to other tracks keeps its last name, with its number.
     chosen = [f"{names[-1]}_(mode_{t + 1})" for t, names in enumerate(tracks)]
-    for t, k in zip(*linear_sum_assignment(votes, maximize=True), strict=True):
+    for t, k in zip(*scipy.optimize.linear_sum_assignment(votes, maximize=True), strict=True):
         if votes[t, k]:
             chosen[t] = known[k]
     return chosen

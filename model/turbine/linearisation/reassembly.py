@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
-from scipy.optimize import linear_sum_assignment
+import scipy
 
 from model.dynamics.dofs import Dofs
 from model.dynamics.force import ConstantMatrices, widen
@@ -60,7 +60,7 @@ def eigenvalue_error(
 
     # Each pole of the parts is paired with a different pole of the record.
     distance = np.abs(file_poles / poles[:, None] - 1)
-    modes, partners = linear_sum_assignment(distance)
+    modes, partners = scipy.optimize.linear_sum_assignment(distance)
     errors = distance[modes, partners]
     worst_pole = poles[modes[errors.argmax()]]
     return float(errors.max()), float(2 * np.pi / worst_pole.imag)

@@ -16,8 +16,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.integrate import cumulative_trapezoid
 from scipy.linalg import eigh
 
 from model.beam import bending_shapes
@@ -348,7 +348,7 @@ def _mass_above(tower: Tower, station: NDArray) -> NDArray:
     """
     knots = tower.station
     density = tower.mass_density
-    cumulative = cumulative_trapezoid(density, knots, initial=0)
+    cumulative = scipy.integrate.cumulative_trapezoid(density, knots, initial=0)
     below = np.clip(np.searchsorted(knots, station, side="right") - 1, 0, len(knots) - 2)
     from_knot = (density[below] + np.interp(station, knots, density)) / 2 * (station - knots[below])
     return tower.length * (cumulative[-1] - cumulative[below] - from_knot)

@@ -25,12 +25,12 @@ from model.state_space.rational import (
     starting_poles,
 )
 from model.state_space.remainder import _resonant_poles
+from model.state_space.rounding import with_bits, with_needed_digits
 from model.state_space.sensitivity import ForceTargets, ResponseSensitivity
 from model.state_space.state_space import (
     StateSpace,
     modal_form,
     reduce_balanced,
-    single_precision,
     transfer_functions,
 )
 from model.state_space.wind_filter import averaging_filter, filter_response, rotor_gain
@@ -381,11 +381,17 @@ def test_a_singular_added_mass_does_not_spoil_the_waves():
     assert error.max() < 0.02 * np.abs(known).max()  # the tolerance of a response
 
 
-@pytest.mark.parametrize(("distance", "dtype"), [(0.5, np.float32), (1e-6, np.float64)])
-def test_modes_that_cancel_keep_double_precision(distance, dtype):
-    """Two lags in series, whose residues are ±1 / distance."""
+@pytest.mark.parametrize(("distance", "fits_single"), [(0.5, True), (1e-6, False)])
+def test_modes_that_cancel_keep_more_digits(distance, fits_single):
+    """Two lags in series, whose residues are ±1 / distance. Each of four elements adds 1e-6."""
     a = np.array([[-1.0, 0.0], [1.0, -1.0 - distance]])
-    stored = single_precision(modal_form(_space(a, np.eye(2)[:, :1], np.eye(2)[1:])))
-    assert stored.b.dtype == stored.c.dtype == dtype
+    stored = with_needed_digits(modal_form(_space(a, np.eye(2)[:, :1], np.eye(2)[1:])))
+    assert (stored.b == stored.b.astype(np.float32)).all() == fits_single
     expected = 1 / (1 + 0.4j) / (1 + distance + 0.4j)
-    assert transfer_functions(stored, [0.4]).item() == pytest.approx(expected, rel=1e-6)
+    assert transfer_functions(stored, [0.4]).item() == pytest.approx(expected, rel=1e-5)
+
+
+def test_rounding_keeps_the_significant_bits():
+    rounded = with_bits(np.array([np.pi * (1 - 1024j), 0.0]), 4)  # π is 11.001001... in binary
+    assert rounded.dtype == np.complex64
+    assert rounded.tolist() == [3.25 * (1 - 1024j), 0.0]

@@ -2,10 +2,11 @@
 
 import numpy as np
 import pytest
-from numba import njit
 
+from model.compiled import compiled
 from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.control.time_step import WORK_ROWS, CoefficientTable, Wake, _advance_wake
+from model.turbine.control import time_step
+from model.turbine.control.time_step import WORK_ROWS, CoefficientTable, Wake
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake
@@ -13,11 +14,11 @@ RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 MEAN, SLOPE = 0.066, 1 - 150.4 / 179.6
 
 
-@njit  # only compiled functions can call the kernel
+@compiled  # only compiled functions can call the kernel
 def equivalent_wind(wake, step, state, wind):
     """Advance the wake. Return the wind speed that gives the same loads in an equilibrium wake."""
     out = np.empty(len(wind))
-    _advance_wake(wake, step, state, wind, out, np.empty((WORK_ROWS, len(wind))))
+    time_step._advance_wake(wake, step, state, wind, out, np.empty((WORK_ROWS, len(wind))))
     return out
 
 

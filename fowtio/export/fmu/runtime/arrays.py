@@ -39,7 +39,8 @@ from model.state_space.ports import (
     WAVE_FORCES,
     turning_forces,
 )
-from model.state_space.state_space import ModalForm, single_precision
+from model.state_space.rounding import with_bits, with_needed_digits
+from model.state_space.state_space import ModalForm
 from model.state_space.wave_drift import DriftForm
 from model.state_space.wave_flow import flow_output_names
 
@@ -61,8 +62,11 @@ PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT, ELEVATION_INPUT = range(5)
 MODE_INPUT, COMMAND_INPUT = range(5, 7)
 UNBOUNDED = 1e300
 DATA_FILE = "resources/model.bin"
-MAGIC = b"fowtio\0\2"  # the last byte is the version of the format
+MAGIC = b"fowtio\0\3"  # the last byte is the version of the format
 RANK = 5
+# Significant bits. Wave loads keep five digits. The rounding errors of the factors of random loads
+# average out, so 0.2 % is enough for each. Splines of the moorings are differentiated twice.
+_WAVE_BITS, _NOISE_BITS, _SPLINE_BITS = 16, 8, 29
 
 
 def model_arrays(d: Description) -> dict:
@@ -87,7 +91,9 @@ def model_arrays(d: Description) -> dict:
     }
     for k, point in enumerate(d.points):
         # A single operating point is small, and keeps the exact derivatives of a linear model.
-        out |= grouped(f"point{k}", _modal(single_precision(point) if len(d.points) > 1 else point))
+        out |= grouped(
+            f"point{k}", _modal(with_needed_digits(point) if len(d.points) > 1 else point)
+        )
     if forces := turning_forces(d.rows):
         out |= grouped("lever", _levers(d, forces))
     out |= _variables(d) | _wind(d)
@@ -206,7 +212,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "omega": sea.omega,
         # Each load drives one input, or column, of the state space.
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
-        "force": np.dstack([sea.force, np.ones(sea.force.shape[:2])]).astype(np.complex64),
+        "force": with_bits(np.dstack([sea.force, np.ones(sea.force.shape[:2])]), _WAVE_BITS),
         # The first of the loads that hold the linearised drag of the waves, or -1.
         "exciting_drag": _positions(sea.columns, EXCITING_DRAG[:1]),
         "drift": sea.drift + 0j,
@@ -227,7 +233,7 @@ def _noise(d: Description, table: NoiseTable) -> dict:
     return {
         "column": indices(d.columns, table.columns),
         "edges": table.edges,
-        "factor": table.factor.astype(np.complex64),
+        "factor": with_bits(table.factor + 0j, _NOISE_BITS),
         "scale": table.scale,
     }
 
@@ -248,7 +254,7 @@ def _morison(d: Description, table: MorisonTable) -> dict:
     arrays = {
         "wavenumber": table.wavenumber,
         "profile": table.profile,
-        "exciting": table.exciting.astype(np.complex64),
+        "exciting": with_bits(table.exciting + 0j, _WAVE_BITS),
         "drift": table.drift + 0j,  # the runtime expects complex numbers
     }
     return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))
@@ -268,7 +274,7 @@ def _mooring(d: Description, table: MooringTable) -> dict:
     "first" and "step" are the start and the spacing of the splines' grid [m].
     """
     return {
-        "table": table.coefficients,
+        "table": with_bits(table.coefficients, _SPLINE_BITS),
         "lines": len(located_at(table.outputs, Location.FAIRLEAD)),
         "column": indices(d.columns, WAVE_FORCES),
         "row": indices(d.rows, table.outputs),
@@ -334,6 +340,8 @@ def pack_arrays(token: str, arrays: Mapping[str, ArrayLike]) -> bytes:
         lengths = (*array.shape, *[1] * (RANK - array.ndim))
         width = 4 if array.dtype == np.float32 else 8
         parts += [struct.pack(f"<43sB{RANK}I", name.encode(), width, *lengths)]
-        parts += [array.astype(f"<f{width}").tobytes(), bytes(array.size * width % 8)]
+        # All first bytes of the values come first, then all second ones, which compresses better.
+        by_value = np.frombuffer(array.astype(f"<f{width}").tobytes(), np.uint8).reshape(-1, width)
+        parts += [by_value.T.tobytes(), bytes(array.size * width % 8)]
     body = b"".join(parts)
     return MAGIC + struct.pack("<I", zlib.adler32(body)) + body

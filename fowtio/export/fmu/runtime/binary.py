@@ -6,7 +6,6 @@ import hashlib
 import importlib.util
 import os
 import platform as host
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -20,7 +19,7 @@ from fowtio.atomic import write_file
 from fowtio.cache import CACHE_VARIABLE, cache_folder, is_writable
 from fowtio.errors import ModelError, OutputError, install_hint
 from fowtio.progress import log
-from fowtio.resources import template_folder
+from fowtio.resources import installed_program, template_folder
 
 FLAGS = ("-std=c99", "-O3", "-fvisibility=hidden", "-s")
 
@@ -152,8 +151,9 @@ def find_compiler(platform: str) -> tuple[str, ...]:
     if importlib.util.find_spec("ziglang") is not None:
         return (sys.executable, "-m", "ziglang", "cc", "-target", target.zig_target)
     native = ("gcc", "cc", "clang") if platform == this_platform() else ()
-    for name in filter(shutil.which, (*native, target.cross_compiler)):
-        return (name, "-static-libgcc") if platform == "win64" and "gcc" in name else (name,)
+    for path in filter(None, map(installed_program, (*native, target.cross_compiler))):
+        links_statically = platform == "win64" and "gcc" in path.name
+        return (str(path), "-static-libgcc") if links_statically else (str(path),)
     raise ModelError(
         f"no C compiler for {platform} is installed: {install_hint('fmu')}, which installs the"
         " compiler ziglang and the FMU simulator FMPy"

@@ -53,8 +53,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-import yaml
-
+from fowtio.lazy import yaml
 from model.reuse import cached_property
 
 USED, NO_EFFECT, NOT_MODELLED = STATES = ("used", "no effect", "not modelled")
