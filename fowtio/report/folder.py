@@ -90,7 +90,12 @@ def _print_pdf(page: str, target: Path) -> None:
     with TemporaryDirectory(dir=target.parent.absolute(), ignore_cleanup_errors=True) as folder:
         source = write_file(Path(folder, "page.html"), page)
         printed = source.with_suffix(".pdf")
-        command = [browser, "--headless", "--no-pdf-header-footer", f"--print-to-pdf={printed}"]
+        command = [
+            str(browser),
+            "--headless",
+            "--no-pdf-header-footer",
+            f"--print-to-pdf={printed}",
+        ]
         command += [f"--user-data-dir={folder}/profile", "--disable-background-networking"]
         if os.name == "posix" and os.geteuid() == 0:
             command.append("--no-sandbox")  # the browser refuses its sandbox to root

@@ -155,8 +155,9 @@ def validate_reference(
     """
     log.info(f"reading the reference of {reference.case}")
     files_or_series = reference.files if series is None else series
-    is_one = isinstance(files_or_series, str | Path | TimeSeries | pd.DataFrame)
-    sources = [files_or_series] if is_one else list(files_or_series)
+    if isinstance(files_or_series, str | Path | TimeSeries | pd.DataFrame):
+        files_or_series = [files_or_series]
+    sources = list(files_or_series)
     # The reference holds the RAOs of a diffraction program, a frequency table, or time series.
     is_of_solver = len(sources) == 1 and is_solver_file(sources[0])
     is_table = is_of_solver or _is_table(sources, reference)
