@@ -444,7 +444,8 @@ def _dynamic_parts(
     for force in outputs.force_channels(response):
         channels, force_rows = force.among(outputs.names)
         if force.dynamic is not None and len(channels):
-            scale = np.sqrt(nonlinear_variance_factor(force.nonlinearity[..., force_rows]))
+            nonlinearity = force.nonlinearity[..., force_rows]
+            scale = np.sqrt(nonlinear_variance_factor(nonlinearity, response.excitation.regular))
             yield force.dofs, channels, force.dynamic(force_rows, omega), scale
 
 

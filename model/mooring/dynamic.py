@@ -237,19 +237,18 @@ def _end_loads(
     return force.reshape(cases, -1, frequencies, inputs).mT, tension
 
 
-def nonlinear_variance_factor(nonlinearity: np.ndarray) -> np.ndarray:
-    """Return the variance of a nonlinear tension over that of the linearised one.
+def nonlinear_variance_factor(nonlinearity: np.ndarray, regular: bool = False) -> np.ndarray:
+    """Return the variance of a nonlinear tension over the variance of the linearised tension.
 
-    The sea has Rayleigh-distributed amplitudes a, and the tension's amplitude grows as a^p, where p
-    is the `nonlinearity`. Both tensions agree at a = σ / `_SINE`, where the drag over a cycle
-    equals the linearised drag. The ratio is (2 `_SINE`²)^(p - 1) Γ(1 + p), at least 1.
+    The tension's amplitude grows as a^p with the amplitude a of the waves, where p is the
+    `nonlinearity`. Both tensions agree at a = σ / `_SINE`, where the drag over a cycle equals the
+    linearised drag. In a `regular` wave, a = √2 σ, and the ratio is (2 `_SINE`²)^(p - 1). The
+    Rayleigh-distributed amplitudes of a sea multiply it by Γ(1 + p), to at least 1.
     """
-    return np.maximum(
-        _SINE ** (2 * nonlinearity - 2)
-        * 2 ** (nonlinearity - 1)
-        * scipy.special.gamma(1 + nonlinearity),
-        1.0,
-    )
+    in_regular_wave = (2 * _SINE**2) ** (nonlinearity - 1)
+    if regular:
+        return in_regular_wave
+    return np.maximum(in_regular_wave * scipy.special.gamma(1 + nonlinearity), 1.0)
 
 
 def converged_drag(

@@ -40,6 +40,8 @@ class LineDrag:
         Median frequency of x, at which the all-pass filter turns the phase by 90° [rad/s].
     corner : float
         Corner frequency of the high-pass filter [rad/s].
+    regular : bool
+        Whether the load case has a regular wave.
     """
 
     outputs: tuple[str, ...]
@@ -47,6 +49,7 @@ class LineDrag:
     amplitude: NDArray
     centre: NDArray
     corner: float
+    regular: bool = False
 
     @property
     def filtered_names(self) -> tuple[str, ...]:
@@ -72,7 +75,8 @@ class LineDrag:
         # The columns of all these matrices are the old states, the added states and the inputs.
         old_rates = np.hstack([space.a, np.zeros((space.order, added)), space.b])
         outputs = np.hstack([space.c, np.zeros((len(space.c), added)), space.d])
-        plain = outputs[tensions] / np.sqrt(nonlinear_variance_factor(1 + self.growth))[:, None]
+        variance_factor = nonlinear_variance_factor(1 + self.growth, self.regular)
+        plain = outputs[tensions] / np.sqrt(variance_factor)[:, None]
         surplus = outputs[tensions] - plain
         added_states = np.eye(added, outputs.shape[1], k=space.order)
         slow, lag = np.split(added_states, 2)
@@ -97,7 +101,12 @@ class LineDrag:
 
 
 def line_drag(
-    outputs: tuple[str, ...], nonlinearity: NDArray, omega: NDArray, spectra: NDArray, corner: float
+    outputs: tuple[str, ...],
+    nonlinearity: NDArray,
+    omega: NDArray,
+    spectra: NDArray,
+    corner: float,
+    regular: bool,
 ) -> LineDrag:
     """Return the parameters by which quadratic line drag amplifies large cycles of the tensions.
 
@@ -107,11 +116,11 @@ def line_drag(
     of x. The filter that gives A is tuned to the median frequency of x, its `centre`.
 
     `outputs` names the tensions. Their `spectra` (frequencies, tensions) at omega [rad/s] include
-    the variance that the nonlinearity adds, which is divided out here.
+    the variance that the nonlinearity adds in a sea or a `regular` wave, which is divided out here.
     """
     # The variance of x in each frequency band is |H|² S Δω, with the high-pass filter H.
     high_pass = integration_weights(omega) * omega**2 / (omega**2 + corner**2)
-    linear_bands = high_pass[:, None] * spectra / nonlinear_variance_factor(nonlinearity)
+    linear_bands = high_pass[:, None] * spectra / nonlinear_variance_factor(nonlinearity, regular)
     cumulative = np.cumsum(linear_bands, axis=0)
     variance = cumulative[-1]
     median_frequency = omega[np.argmax(cumulative >= variance / 2, axis=0)]
@@ -123,4 +132,5 @@ def line_drag(
         amplitude=np.where(varies, _REFERENCE * np.sqrt(variance), 1.0),
         centre=np.maximum(median_frequency, 2 * corner),
         corner=corner,
+        regular=regular,
     )

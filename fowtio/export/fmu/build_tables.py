@@ -697,4 +697,5 @@ def _line_drag(solved: SolvedCase) -> LineDrag:
         result.omega,
         np.maximum(response_spectra(channels, result.response)[:, tensions], 0.0),
         HIGH_PASS * frequency_factor(result.model.time_scale),
+        result.response.excitation.regular,
     )

@@ -191,7 +191,8 @@ def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles
     end_weights = [1 - along, along]  # (2 ends, points), for linear interpolation
     nonlinearity = _at_both_ends(ends, "nonlinearity") @ end_weights
     # The inner points come from linear spectra, so they still need the nonlinear correction.
-    inner_moments = inner_moments * nonlinear_variance_factor(nonlinearity[:, 1:-1, None])
+    is_regular = result.response.excitation.regular
+    inner_moments *= nonlinear_variance_factor(nonlinearity[:, 1:-1, None], is_regular)
     return TensionCycles(
         length_fraction=along,
         moments=np.concatenate([end_moments[:, :1], inner_moments, end_moments[:, 1:]], axis=1),

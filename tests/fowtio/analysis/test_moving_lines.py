@@ -13,6 +13,7 @@ from fowtio.results import tables
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
+from model.environment.sea import regular_wave
 from model.frequencies import integration_weights
 from model.loads.line_tension import tension_along
 from model.mooring.dynamic import nonlinear_variance_factor
@@ -75,6 +76,15 @@ def test_tension_along_the_lines(storm):
     for name, end, place in (("T[2]", 0, -1), ("T_a[2]", 1, 0)):
         channel = loads.statistics.std[loads.channels.index(name)]
         assert grown[end, 1] * std[1, place] == pytest.approx(channel, rel=0.01)
+
+
+def test_tension_in_a_regular_wave(storm):
+    """`simulate` has the quadratic drag in time. Its higher harmonics add up to 3 % to σ."""
+    model = storm[0].model
+    case = fowtio.LoadCase(name="one", wind_speed=0.0, turbulence=None, sea=regular_wave(4.0, 10.0))
+    statistics = fowtio.analyse(model, [case])[0].statistics
+    tension = fowtio.simulate(model, case, duration=600.0).channel("T[2]")
+    assert statistics.std[statistics.index("T[2]")] == pytest.approx(tension.std(), rel=0.03)
 
 
 def test_lines_follow_the_mean_drift(storm):

@@ -11,9 +11,10 @@ from fowtio.export.fmu.check import check_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.load_case import LoadCaseRecords
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
 from model.mooring.system import mooring_state
-from model.state_space.ports import fairlead_points
+from model.state_space.ports import _fairlead_forces, fairlead_points
 from model.state_space.state_space import transfer_functions
 from tests.support.benches import bench_of
 from tests.support.models import shared_model
@@ -105,6 +106,17 @@ def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
     gain = transfer_functions(space, [1e-3])[0]  # a hundredth of the natural frequency
     compliance = gain[space.outputs.index("PtfmYaw"), space.inputs.index("wave_force_zz")]
     assert 1 / abs(compliance) == pytest.approx(state.fairlead_horizontal @ radius, rel=0.01)
+
+
+def test_the_gradients_of_the_fairlead_forces_add_up_to_the_mooring_stiffness(oc4_loads):
+    """The stiffness is the catenary's own derivative; the central differences leave 0.1 %."""
+    point = oc4_loads[0].point
+    state = point.mean.mooring
+    forces = _fairlead_forces(point.system, state, point.system.mooring)
+    platform = [point.system.dofs.index(dof) for dof in PLATFORM_DOFS]
+    total = forces.position[:, platform].reshape(-1, 3, 6).sum(axis=0)
+    stiffness = state.stiffness[:3]
+    assert -total == pytest.approx(stiffness, rel=1e-3, abs=1e-3 * stiffness[0, 0])
 
 
 def test_only_lines_that_end_on_the_hull_have_fairleads(oc4_folder):

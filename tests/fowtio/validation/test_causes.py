@@ -101,7 +101,7 @@ def test_the_only_trial_is_that_of_the_failing_group(storm, tmp_path, monkeypatc
 
 @pytest.mark.extended
 def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder, tmp_path):
-    """A cross current damps the surge, but it also makes the floater sway."""
+    """A current damps the surge too. A cross current would also make the floater sway."""
     for name in ("input", "linearisation"):
         shutil.copytree(oc4_folder / name, tmp_path / name)
     text = (oc4_folder / "oc4_files.fowt").read_text("utf-8")
@@ -112,8 +112,19 @@ def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder
         tmp_path / "low_drag.fowt", records, tmp_path, discard=2000.0, tolerance=0.05
     ).comparisons
     (current,) = (cause for cause in comparison.causes if cause.subject == "current")
-    assert "it moves PtfmSway" in current.doubt
+    assert current.doubt
     assert not any(cause.established for cause in comparison.causes)
+
+    def swaying(channel):
+        prediction = replace(channel.prediction, std=0.5)
+        return replace(channel, prediction=prediction) if channel.name == "PtfmSway" else channel
+
+    in_cross_current = replace(
+        comparison,
+        channels=tuple(map(swaying, comparison.channels)),
+        constant=tuple(map(swaying, comparison.constant)),
+    )
+    assert "it moves PtfmSway" in search._objection(comparison, in_cross_current)
 
 
 @pytest.mark.extended

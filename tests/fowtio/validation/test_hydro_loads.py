@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.study.references import Reference
-from fowtio.validation.hydro_loads import differing_loads, load_causes
+from fowtio.validation.hydro_loads import _integrated_angular_velocity, differing_loads, load_causes
 from model.catalogue import (
     FIRST_ORDER,
     HYDRO_LOADS,
@@ -21,6 +21,12 @@ from validation.scripts import hydro_loads as script
 OC4_RECORD = script.RECORDS / "oc4_loads.outb"
 
 pytestmark = pytest.mark.extended
+
+
+def test_the_pitch_of_a_yawed_hull_is_partly_a_rotation_about_the_fixed_x_axis():
+    pitch, yaw = np.linspace(0.0, 0.2, 50), 0.5
+    angles = _integrated_angular_velocity({"PtfmPitch": pitch, "PtfmYaw": np.full(50, yaw)})
+    assert angles == pytest.approx(np.outer(pitch, [-np.sin(yaw), np.cos(yaw), 0.0]), abs=1e-12)
 
 
 @pytest.mark.parametrize("floater", script.DECKS)

@@ -263,6 +263,9 @@ def test_nonlinearity():
     assert nonlinear_variance_factor(np.array(1.0)) == pytest.approx(1.0)
     gaussian = 3 / (8 / np.pi)  # E[u⁴] over the square of the linear coefficient
     assert nonlinear_variance_factor(np.array(2.0)) == pytest.approx(gaussian, rel=0.04)
+    # In a regular wave, the first harmonic of |u| u has the coefficient 8 a / 3π, with a = √2 σ.
+    harmonic = (8 * np.sqrt(2) / (3 * np.pi)) ** 2 / (8 / np.pi)
+    assert nonlinear_variance_factor(np.array(2.0), regular=True) == pytest.approx(harmonic)
 
 
 @pytest.mark.parametrize("current", [0.0, 0.2, -0.5, 3.0])
