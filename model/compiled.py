@@ -7,7 +7,6 @@ Numba takes half a second to import, and is therefore imported by the first call
 import importlib
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass
 from functools import wraps
 from threading import Lock
 from typing import Any
@@ -25,7 +24,6 @@ _LOCK = Lock()
 _plain_kernels: list[tuple[Function, dict[str, Any]]] = []  # with their options, until first needed
 
 
-@dataclass
 class Hooks:
     """What a program may replace, because it concerns files.
 
@@ -37,8 +35,9 @@ class Hooks:
         It gives a compiled function a cache on disk, or raises RuntimeError.
     """
 
-    import_library: Callable[[str], Any] = importlib.import_module
-    enable_cache: Callable[[Any], None] = lambda dispatcher: dispatcher.enable_caching()
+    def __init__(self) -> None:
+        self.import_library: Callable[[str], Any] = importlib.import_module
+        self.enable_cache: Callable[[Any], None] = lambda dispatcher: dispatcher.enable_caching()
 
 
 hooks = Hooks()

@@ -51,9 +51,8 @@ _MAP_COLUMNS = 18  # of a heat map, which fill a printed page; more continue bel
 def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[str, str]) -> str:
     """Return the report; `files` are the relative paths and SHA-256 of the files beside it.
 
-    Figures and tables are numbered. The first page shows verdicts, alerts and tables without their
-    advice on command-line options. A later section holds that advice and all other notes. In a
-    report for a client, the remedies of the alerts move there too.
+    Figures and tables are numbered. The first page shows verdicts, alerts and tables, and a later
+    section has the notes. In a report for a client, the remedies of the alerts move there too.
     """
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(template_folder("report")),

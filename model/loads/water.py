@@ -4,7 +4,7 @@ The loads are the terms of the forces that the solver adds up. They act along th
 moments of the total load refer to the displaced origin, and those of the potential-flow body to
 its own displaced reference point.
 
-Source: HydroDyn user's guide, "Output channels".
+Source: HydroDyn manual, section on output channels.
 
 Theory: docs/theory/theory.md#hydrodynamic-loads
 """

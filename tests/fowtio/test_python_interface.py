@@ -144,7 +144,7 @@ def test_a_statistic_has_one_name_everywhere(oc4, oc4_loads):
         assert getattr(results.statistics["TwrBsMyt"], name)[position] == expected
         assert data[name].sel(case="storm", channel="TwrBsMyt") == expected
     assert results.rao.dims == ("case", "channel", "heading", "frequency")
-    with pytest.raises(KeyError, match="there are PtfmSurge"):
+    with pytest.raises(KeyError, match="the names are PtfmSurge"):
         results["storm"].statistics["Pitching"]
 
 

@@ -188,9 +188,9 @@ class RecordConditions:
         has_current = self.current is not None and not self.current.still
         if not is_still or has_current or self.wind is None or self.wind.std:
             return ()
-        first = self.displaced[:1] if self.wind.speed else (self.released,) * bool(self.released)
-        decays = list(first)
-        for name in self.displaced if first else ():
+        released = [self.released] if self.released else []
+        decays = list(self.displaced[:1]) if self.wind.speed else released
+        for name in self.displaced if decays else ():
             # A motion that is coupled with a released one shows the mode of that one.
             if not any(name in plane and plane & {*decays} for plane in _COUPLED):
                 decays.append(name)

@@ -129,7 +129,7 @@ def test_a_controller_without_effect_is_refused(models):
 @pytest.mark.parametrize(
     ("name", "value", "message"),
     [
-        ("mooring.lenght", 840.0, "no field 'lenght'; its fields are .* length"),
+        ("mooring.lenght", 840.0, "no value 'lenght'; did you mean length"),
         ("mooring.length", -1.0, "must be positive"),
         ("mooring.length", [840.0, 850.0], r"expected a number or \(3,\)"),
         ("mooring.length.3", 840.0, "not an index of 3 elements"),

@@ -79,12 +79,13 @@ def test_tension_along_the_lines(storm):
 
 
 def test_tension_in_a_regular_wave(storm):
-    """`simulate` has the quadratic drag in time. Its higher harmonics add up to 3 % to σ."""
+    """`simulate` has the quadratic drag in time. The spectrum has its first harmonic; 2 %."""
     model = storm[0].model
     case = fowtio.LoadCase(name="one", wind_speed=0.0, turbulence=None, sea=regular_wave(4.0, 10.0))
     statistics = fowtio.analyse(model, [case])[0].statistics
     tension = fowtio.simulate(model, case, duration=600.0).channel("T[2]")
-    assert statistics.std[statistics.index("T[2]")] == pytest.approx(tension.std(), rel=0.03)
+    first_harmonic = np.sqrt(2) * np.abs(np.fft.rfft(tension)[1:]).max() / len(tension)
+    assert statistics.std[statistics.index("T[2]")] == pytest.approx(first_harmonic, rel=0.02)
 
 
 def test_lines_follow_the_mean_drift(storm):

@@ -218,12 +218,13 @@ WHITE_NOISE = {
 @pytest.mark.parametrize("channel", WHITE_NOISE)
 @pytest.mark.extended
 def test_standard_deviations_in_white_noise(oc4_validation, channel):
-    """Six seeds of 6000 s: within 2 %, the tolerance of the study; the reference's own values are
-    read right.
+    """Six seeds of 6000 s: the prediction is within 2 %, and the replay passes the study's checks.
+
+    The reference's own values are read right.
     """
     found = next(c for c in oc4_validation.channels if c.name == channel)
     assert found.std_reference == pytest.approx(WHITE_NOISE[channel], rel=1e-3)
-    assert abs(found.std_error) < 0.02
+    assert abs(found.prediction.std_error) < 0.02
     assert {check.verdict for check in found.checks if check.quantity == "std"} == {"pass"}
 
 
@@ -288,16 +289,16 @@ def test_coherence_in_white_noise(oc4_validation):
     )
 
 
-@pytest.mark.extended
 def test_run_and_validation_agree(oc4_loads, oc4_validation):
-    """Two routes to the same number: the run's spectrum of the study's sea, and the model on the
-    reference's frequencies. 2 %.
+    """The run has the spectrum of the study's sea, and the replay has the recorded waves.
+
+    Both predict the same σ within 2 %. The replay is one sample, within its confidence interval.
     """
     item = oc4_loads["white_noise"]
     for c in oc4_validation.channels:
-        assert item.statistics.std[item.channels.index(c.name)] == pytest.approx(c.std, rel=0.02), (
-            c.name
-        )
+        std = item.statistics.std[item.channels.index(c.name)]
+        assert std == pytest.approx(c.prediction.std, rel=0.02), c.name
+        assert std == pytest.approx(c.std, rel=c.interval), c.name
 
 
 @pytest.mark.extended

@@ -110,7 +110,7 @@ def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
 
 def test_the_gradients_of_the_fairlead_forces_add_up_to_the_mooring_stiffness(oc4_loads):
     """The stiffness is the catenary's own derivative; the central differences leave 0.1 %."""
-    point = oc4_loads[0].point
+    point = oc4_loads["storm"].point
     state = point.mean.mooring
     forces = _fairlead_forces(point.system, state, point.system.mooring)
     platform = [point.system.dofs.index(dof) for dof in PLATFORM_DOFS]

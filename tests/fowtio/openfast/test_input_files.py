@@ -145,7 +145,9 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
         for name in ("kind", "significant_height", "peak_period", "gamma", "heading"):
             assert getattr(deck.sea.sea, name) == pytest.approx(getattr(sea, name)), name
         assert deck.sea.input.integer("WaveSeed(1)") == run.seed
-        assert deck.hydrodyn.path == own.hydrodyn.path
+        # HydroDyn's file is a copy, which also lists the hydrodynamic loads as outputs.
+        assert deck.hydrodyn.files[0].coefficients == own.hydrodyn.files[0].coefficients
+        np.testing.assert_array_equal(deck.hydrodyn.quadratic_motion, own.hydrodyn.quadratic_motion)
         np.testing.assert_array_equal(
             mooring_state(deck.mooring, np.zeros(6)).force,
             mooring_state(own.mooring, np.zeros(6)).force,

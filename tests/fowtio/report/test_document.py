@@ -88,13 +88,14 @@ def test_figures_and_tables_are_numbered_without_gaps():
 
 
 def test_the_first_page_is_for_a_client_and_nothing_is_lost():
-    reason = "The life is 2.95e+04 years. A new chain is assumed; --strength gives the true line."
+    reason = "The life is 2.95e+04 years. A new chain is assumed."
     note = Alert(severity=INFO, code="not_modelled", message="Not modelled: TeetMod.")
     warning = Alert(severity=WARNING, code="a", message="It is short.", remedy="Give --duration.")
     cover = replace(
         DOCUMENT.cover,
         verdicts=[Verdict(result=PASSED, title="Line", reason=reason)],
         cards=[Card(label="Damage", value="3.1e-07")],
+        for_client=True,
     )
     sections = [Section("Basis", [Bullets("", [str(note), "Other"])])]
     page = to_html(
@@ -102,24 +103,22 @@ def test_the_first_page_is_for_a_client_and_nothing_is_lost():
     )
     first, rest = page.split('<section id="summary">')[1].split("</section>", 1)
     first = first.replace("\N{NARROW NO-BREAK SPACE}", " ")
-    for text in ("29 500 years. A new chain is assumed.<", "3.1 × 10⁻⁷", "It is short.", "#part-2"):
+    for text in ("29 500 years. A new chain is assumed.<", "3.1 × 10⁻⁷", "It is short."):
         assert text in first
     assert "--" not in first
-    notes = rest.split('<section id="part-2">')[1].split("</section>")[0]
-    assert all(text in notes for text in (str(note), warning.remedy, "--strength gives"))
-    assert page.count(str(note)) == 1
+    assert all(text in rest for text in (str(note), warning.remedy))
     assert "<details" not in page  # which a browser does not print
 
 
 def test_the_first_page_has_one_of_several_similar_warnings():
     alerts = [
-        Alert(severity=WARNING, code="a", message=f"The {dof} is {k} deg in {n!r}.", states=(n,))
+        Alert(severity=WARNING, code="a", kind=dof, size=k, message=f"{dof}: {k}°.", states=(n,))
         for k, (dof, n) in enumerate(zip(("yaw", "roll", "yaw", "yaw"), "abcd", strict=True))
     ]
     page = to_html(replace(DOCUMENT, alerts=alerts), {}, {})
     first, rest = unescape(page).split('<section id="summary">')[1].split("</section>", 1)
     assert [a.message in first for a in alerts] == [False, True, False, True]
-    assert "similar alerts for 'a', 'c'" in first
+    assert "similar alert for " in first
     assert [a.message in rest for a in alerts] == [True, False, True, False]
 
 

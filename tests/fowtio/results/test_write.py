@@ -366,7 +366,7 @@ class TestLabelled:
         variance = integration_weights(at) @ np.nan_to_num(density)
         # the same trapezoids as the statistics
         assert variance**0.5 == pytest.approx(item.statistics.std[0], rel=1e-9)
-        with pytest.raises(ValueError, match="no channel Trim2; there are PtfmSurge"):
+        with pytest.raises(ValueError, match="no channel Trim2; the names are PtfmSurge"):
             item.plot.rao("Trim2")
 
 

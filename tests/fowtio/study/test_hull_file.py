@@ -68,7 +68,7 @@ def test_files_of_no_hull_are_refused(read):
                 "line 2: length is -1.0, expected a number above 0",
                 "line 3: width is 'ten', expected a number",
                 "line 6: method is 'magic', expected one of direct, indirect",
-                "line 7: around is 2.5, expected a whole number of 4 or more",
+                "line 7: around is 2.5, expected a whole number from 4 to 256",
             ),
         ),
         (

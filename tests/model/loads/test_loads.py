@@ -250,5 +250,5 @@ def test_channels_follow_the_degrees_of_freedom(oc4, point):
         input_spectra(np.array([0.3, 0.4]), SeaState(kind="still"), None),
         drag="none",
     )
-    with pytest.raises(KeyError, match="no channel TwrBsFzt; there are PtfmSurge"):
+    with pytest.raises(KeyError, match="these results lack TwrBsFzt; the option AllComponents"):
         channel_response(bare, response).index("TwrBsFzt")

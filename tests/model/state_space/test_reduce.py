@@ -140,7 +140,7 @@ def _fit_alone(hydro):
         gain=none,
         motion=none,
         inverse_size=none[..., 0],
-        compliance=np.zeros((1, 6, 6)) + 0j,
+        compliance=np.eye(6)[None] + 0j,
         radiation=np.zeros((1, 6, 6)) + 0j,
         data=np.zeros(1, dtype=bool),
         natural=np.zeros(0),

@@ -38,10 +38,10 @@ def test_the_gains_are_those_of_the_file(model):
     assert not gains["Fl_Kp"].any()
 
 
-def test_an_unknown_gain_lists_the_known_ones(model):
-    with pytest.raises(fowtio.ModelError, match=r"its gains are .*PC_GS_KP"):
+def test_an_unknown_gain_gets_a_suggestion(model):
+    with pytest.raises(fowtio.ModelError, match="did you mean PC_GS_KP"):
         model.scaled("PC_KP", 2.0)
-    with pytest.raises(fowtio.ModelError, match="has no field 'weight'") as raised:
+    with pytest.raises(fowtio.ModelError, match="has no value 'weight'") as raised:
         model.scaled("platform.weight", 2.0)
     assert "gains" not in str(raised.value)
 
