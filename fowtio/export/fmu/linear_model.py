@@ -302,6 +302,11 @@ def _solved(
     for case in cases:
         try:
             (result,) = solve_cases(operating_points, [case])
+            lines = result.response.lines
+            if case in required and lines is not None and lines.resolved:
+                # Weakly damped lines have resonances between the frequencies of the usual grid.
+                fine = replace(operating_points, settings=fitting_settings(settings, refinement=6))
+                (result,) = solve_cases(fine, [case])
         except FowtioError as error:
             if case in required:
                 raise
