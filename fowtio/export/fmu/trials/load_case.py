@@ -148,7 +148,7 @@ def _unexplained(records: LoadCaseRecords, hours: int) -> _Misses:
             f"These differences vanish with {LINEAR_MOORING}=1, so they come from the nonlinear"
             " moorings, which fowtio run linearises",
         )
-    if failed and hours > 1 and records.bench.linearised.result.rotor is not None:
+    if failed and hours > 1 and records.bench.linearised.tables.rotor is not None:
         failed = retry(
             records.errors_against_simulate(hours),
             "These differ from fowtio run, which linearises the rotor, but are within the limit of"
