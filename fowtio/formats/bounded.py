@@ -6,6 +6,7 @@ Workbooks, HDF5, YAML and TOML can all describe far more data than they hold.
 from __future__ import annotations
 
 import json
+import re
 import tomllib
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -23,6 +24,9 @@ MAX_NESTING = 100
 MAX_YAML_NODES = 5_000_000  # with every alias written out
 FREE_CELLS = 2_000_000  # that a sheet may span, however few of them have values
 SPARSENESS = 100  # cells that a larger sheet may span for each value
+# The memory that tomllib needs grows with the square of the number of parts in a dotted key.
+_KEY_PART = r"""(?:(?<![\w-])[\w-]++|"(?:[^"\\\n]|\\.)*+"|'[^'\n]*+')"""
+_DEEP_KEY = re.compile(rf"(?:{_KEY_PART}[ \t]*+\.[ \t]*+){{{MAX_NESTING}}}")
 
 
 def _require_size(path: Path, unpacked: float) -> None:
@@ -49,6 +53,8 @@ def _unreadable(path: Path, expected: str) -> Iterator[None]:
 
 def parse_toml(path: Path, text: str) -> dict[str, Any]:
     """Return the tables of the TOML text of a file; raise FormatError."""
+    if _DEEP_KEY.search(text):
+        raise FormatError(path, expected=f"at most {MAX_NESTING} levels", found="more")
     with _unreadable(path, "TOML"):
         return tomllib.loads(text)
 

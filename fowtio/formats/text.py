@@ -19,6 +19,7 @@ from model.reuse import shared_results
 
 # No quantity of an input file is larger in SI units; products of a few remain finite.
 LARGEST = 1e100
+MAX_WILDCARDS = 4  # parts of a path; each one multiplies the folders that a search visits
 # -1.2E+00-5.6E+00: a sign after a digit begins a new number
 _MERGED = re.compile(r"(?<=[0-9.])(?=[+-]\d*\.)")
 # 1.234-103: a three-digit exponent without its letter
@@ -138,6 +139,10 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
     whole = root / relative
     if whole.exists():
         return (_plain(whole),)
+
+    if sum(map(glob.has_magic, relative.split("/"))) > MAX_WILDCARDS:
+        expected = f"wildcards in at most {MAX_WILDCARDS} parts of a path"
+        raise FormatError(whole, expected=expected, found="more")
 
     # "a.dat" becomes "[aA].[dD][aA][tT]", which would spoil a pattern that has its own brackets.
     any_case = re.sub(r"[a-zA-Z]", lambda m: f"[{m[0].lower()}{m[0].upper()}]", relative)

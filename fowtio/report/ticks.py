@@ -23,7 +23,9 @@ class Ticks(mpl.ticker.Locator):
         return dict(shown.ticks(self._count, self._length))
 
     def __call__(self) -> list[float]:
+        """Return the positions of the ticks in the visible range."""
         return list(self._ticks())
 
     def text(self, value: float, position: int | None) -> str:
+        """Return the label of a tick."""
         return self._ticks().get(value, f"{value:g}")

@@ -18,8 +18,9 @@ from fowtio.design.floater.turbine import read_turbine
 from fowtio.design.floater.turbine_files import copy_turbine
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats import bounded
+from fowtio.formats.openfast.discon import external_controllers, write_parameters
 from fowtio.formats.openfast.syntax import included_lines
-from fowtio.formats.text import read_bytes
+from fowtio.formats.text import find_paths, read_bytes
 from fowtio.results.inputs import input_files
 from tests.support import ROOT
 
@@ -109,6 +110,57 @@ def test_a_new_study_gets_only_the_inputs_of_the_turbine(oc4_folder, tmp_path):
     copy_turbine(read_turbine(str(deck / "operating.fst")), new)
     assert {"Airfoil_DU21.dat", "DISCON.IN", "rotor.txt"} <= {file.name for file in new.iterdir()}
     assert not any(SECRET in file.read_text("utf-8") for file in new.iterdir())
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("name", "pattern", "private"),
+    [
+        ("DISCON.IN", '"rotor.txt"', '"../private.txt"'),
+        ("ServoDyn.dat", '"DISCON.IN"', '"../private.txt"'),
+        ("ServoDyn.dat", r"\Z", '\n@"../private.txt"\n'),
+        ("AeroDyn_Blade.dat", r"\Z", '\n@"../private.txt"\n'),
+    ],
+)
+def test_a_file_that_is_only_opened_is_not_copied(oc4_folder, tmp_path, name, pattern, private):
+    deck = shutil.copytree(oc4_folder / "input", tmp_path / "deck")
+    (tmp_path / "private.txt").write_text(SECRET, "utf-8")
+    text, count = re.subn(pattern, private, (deck / name).read_text("utf-8"))
+    assert count
+    (deck / name).write_text(text, "utf-8")
+    (new := tmp_path / "new").mkdir()
+    copy_turbine(read_turbine(str(deck / "operating.fst")), new)
+    assert not any(SECRET in file.read_text("utf-8") for file in new.iterdir())
+
+
+def test_a_run_gets_no_private_file_as_a_controller_table(oc4_folder, tmp_path):
+    shutil.copy(oc4_folder / "input/rotor.txt", tmp_path)
+    (tmp_path / "private.txt").write_text(SECRET, "utf-8")
+    text = re.sub(r".*OL_Filename.*\n", "", (oc4_folder / "input/DISCON.IN").read_text("utf-8"))
+    (tmp_path / "DISCON.IN").write_text(f'{text}"private.txt" ! OL_Filename\n', "utf-8")
+    (run := tmp_path / "run").mkdir()
+    write_parameters(tmp_path / "DISCON.IN", run)
+    assert {file.name for file in run.iterdir()} == {"DISCON.IN", "PerfFileName.txt"}
+
+
+def test_a_line_that_rosco_ignores_cannot_hide_an_external_controller(tmp_path):
+    (tmp_path / "DISCON.IN").write_text(
+        '1 ! Ext_Mode\n"e.so" ! DLL_FileName\n0\fExt_Mode\n', "utf-8"
+    )
+    assert [library.path.name for library in external_controllers(tmp_path / "DISCON.IN")] == [
+        "e.so"
+    ]
+
+
+def test_wildcards_dotted_keys_and_included_repeats_are_limited(tmp_path):
+    with pytest.raises(FormatError, match="wildcards in at most 4 parts"):
+        find_paths(tmp_path, "*/../" * 10 + "x.lin")
+    with pytest.raises(FormatError, match="at most 100 levels"):
+        bounded.parse_toml(tmp_path / "hull.toml", "a." * 30000 + "a = 1")
+    (tmp_path / "repeats.txt").write_text("999*1 " * 3000, "utf-8")
+    (tmp_path / "main.fst").write_text("@repeats.txt\n" * 199, "utf-8")
+    with pytest.raises(FormatError, match="at most 10000 repeats"):
+        included_lines(tmp_path / "main.fst")
 
 
 def test_a_netcdf_file_cannot_take_its_data_from_another_file(tmp_path):

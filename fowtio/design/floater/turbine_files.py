@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -14,8 +13,10 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
 from fowtio.formats.format import read_head
+from fowtio.formats.openfast.discon import is_table
 from fowtio.formats.openfast.edit import set_values, with_paths
 from fowtio.formats.openfast.input import read_input, unquote
+from fowtio.formats.openfast.syntax import included_files
 from fowtio.formats.recording import recording
 from fowtio.formats.text import read_text
 from fowtio.openfast.forms import filled, form
@@ -50,7 +51,8 @@ def copy_turbine(turbine: Turbine, folder: Path) -> str:
                 if key in _MODULES or primary.optional_file(key)
             }
 
-        copier = _Copier(folder, None if deck is None else _read_files(deck), Path(scratch))
+        inputs = None if deck is None else _read_files(deck, modules["ServoFile"])
+        copier = _Copier(folder, inputs, Path(scratch))
         for key, name in _MODULES.items():
             copier.names[modules[key].resolve()] = name
         tower = read_input(modules["EDFile"], ELASTODYN_MAIN).file("TwrFile")
@@ -71,13 +73,27 @@ def _is_outline(path: Path) -> bool:
     return bool(re.search(rb"(?im)^\s*\d+\s+NumCoords\b", read_head(path)))
 
 
-def _read_files(deck: Deck) -> set[Path]:
+def _read_files(deck: Deck, servodyn: Path) -> set[Path]:
     """Return the files of a deck that fowtio's readers accept as its inputs."""
+    doubtful: list[Path | None] = []  # files that were opened or named, but not understood
     with recording() as record:
         read_deck(deck.path, floater=False)
-        with suppress(FormatError):
+        try:
             deck.read_aerodynamics()
-    return {path.resolve() for path in (*record.files, *deck.files)}
+        except FormatError as error:
+            doubtful.append(error.path)
+
+    if (discon := deck.library_controller) is None:
+        doubtful.append(read_input(servodyn).optional_file("DLL_InFile"))
+    elif discon.performance_file and not is_table(discon.performance_file):
+        doubtful.append(discon.performance_file)
+    # Any text can be included after the last input, so only the folder shows whose file it is.
+    for file in record.files:
+        folder = file.resolve().parent
+        doubtful += [p for p in included_files(file) if not p.resolve().is_relative_to(folder)]
+
+    opened = {path.resolve() for path in (*record.files, *deck.files)}
+    return opened - {Path(path).resolve() for path in doubtful if path}
 
 
 @dataclass(frozen=True, eq=False)

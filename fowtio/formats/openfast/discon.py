@@ -26,7 +26,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
-from fowtio.formats.text import find_file_or_beside, number, read_lines
+from fowtio.formats.text import find_file_or_beside, is_number, number, read_lines
 from model.turbine.control.controller import (
     FLOATING_HIGH_PASS,
     PASS,
@@ -170,8 +170,13 @@ def write_parameters(path: Path, folder: Path) -> Path:
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
             table = find_file_or_beside(file.path.parent, file.text(name, "")) or file.file(name)
-            copy_path(table, path_inside(folder, f"{name}.txt"))
-            values[name] = f'"{name}.txt"'
+            if is_table(table):
+                copy_path(table, path_inside(folder, f"{name}.txt"))
+                values[name] = f'"{name}.txt"'
+            elif file.integer(mode, 0):
+                raise FormatError(table, expected=f"a table of numbers for {name}", found="text")
+            else:
+                values[name] = '"unused"'
 
     # An external controller is not copied, so it needs absolute paths.
     for name in ("DLL_FileName", "DLL_InFile"):
@@ -181,6 +186,16 @@ def write_parameters(path: Path, folder: Path) -> Path:
             )
     text = "\n".join(_with_values(file, values).lines)
     return write_file(path_inside(folder, "DISCON.IN"), text + "\n")
+
+
+def is_table(path: Path) -> bool:
+    """Return whether a file can be one of ROSCO's tables, and not some private text.
+
+    Apart from comments, most lines of a table consist of numbers.
+    """
+    rows = (line.replace(",", " ").split() for line in read_lines(path))
+    is_numeric = [all(map(is_number, row)) for row in rows if row and row[0][0] not in "#!"]
+    return 2 * sum(is_numeric) > len(is_numeric)
 
 
 def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
@@ -256,12 +271,14 @@ def _rotational_mode(file: InputFile) -> int:
 def external_controllers(path: Path) -> list[NativeLibrary]:
     """Return the library that ROSCO would load for Ext_Mode, which need not be an existing path.
 
-    As in ROSCO, the name of an input is the second word of a line, and its last line counts.
+    As in ROSCO, the name of an input is the second word of a line. If several lines set Ext_Mode,
+    any of them counts, so that a line which only ROSCO ignores cannot hide the library.
     """
-    rows = [re.findall(r"[^\s,;!'\"]+", line) for line in read_lines(path)]
-    values = {row[1].lower(): row[0] for row in rows if len(row) > 1}
-    if values.get("ext_mode", "0") == "0":
+    rows = [re.findall(r"[^ \t\r,;!'\"]+", line) for line in read_lines(path)]
+    inputs = [(row[1].strip().lower(), row[0]) for row in rows if len(row) > 1]
+    if all(value == "0" for name, value in inputs if name == "ext_mode"):
         return []
+    values = dict(inputs)
     return [NativeLibrary(Path(values.get("dll_filename", "")), f"Ext_Mode in {path.name}")]
 
 

@@ -15,6 +15,8 @@ CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECAS
 _FAST7_BANNER = re.compile(r"-+ FAST (INPUT|PLATFORM|TOWER|INDIVIDUAL BLADE) FILE")
 _COLUMN_NAMES = re.compile(r"\s*[A-Za-z][^\s,!]*(?:[\s,]+[A-Za-z][^\s,!]*){2,}\s*")
 MAX_INCLUDES = 200  # with @; files that include each other twice would double with every level
+MAX_REPEATS = 10_000  # values from repeat counts in a file that is included, perhaps many times
+_REPEAT = re.compile(r"(\d{1,3})\*")
 _INCLUDE = re.compile(r"""\s*@\s*("[^"]*"|'[^']*'|\S+)(?:\s+(\d+)(?:-(\d+))?\b)?""")
 _NUMBER = r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eEdD][-+]?\d+|[-+]\d+)?"
 _LEADING_NUMBERS = re.compile(rf"(?:[\s,;]*(?:\d{{1,3}}\*)?{_NUMBER}(?![^\s,;!/]))+(?:;|/(?!\S))?")
@@ -36,9 +38,15 @@ def included_lines(path: Path) -> list[str]:
     Raises
     ------
     FormatError
-        A file is missing or includes itself, or there are more than `MAX_INCLUDES` inclusions.
+        A file is missing or includes itself, or `MAX_INCLUDES` or `MAX_REPEATS` is exceeded.
     """
     return _included_lines(path, (), count(1))
+
+
+def included_files(path: Path) -> list[Path]:
+    """Return the existing files that a file includes directly with `@file`."""
+    matches = filter(None, map(_INCLUDE.match, read_lines(path)))
+    return list(filter(None, (find_file(path.parent, match[1].strip("\"'")) for match in matches)))
 
 
 def _included_lines(path: Path, parents: tuple[Path, ...], inclusions: Iterator[int]) -> list[str]:
@@ -63,7 +71,10 @@ def _included_lines(path: Path, parents: tuple[Path, ...], inclusions: Iterator[
             )
         first = int(first_text or 1)
         last = int(last_text) if last_text else None
-        lines += _included_lines(other, parents, inclusions)[first - 1 : last]
+        included = _included_lines(other, parents, inclusions)[first - 1 : last]
+        if sum(map(int, _REPEAT.findall("\n".join(included)))) > MAX_REPEATS:
+            raise FormatError(other, expected=f"at most {MAX_REPEATS} repeats", found="more")
+        lines += included
     return _with_usual_headings(lines)
 
 
