@@ -107,6 +107,8 @@ def test_the_first_page_is_for_a_client_and_nothing_is_lost():
         assert text in first
     assert "--" not in first
     assert all(text in rest for text in (str(note), warning.remedy))
+    for_analyst = replace(DOCUMENT, alerts=[note], sections=sections)
+    assert to_html(for_analyst, {}, {}).count(str(note)) == 1
     assert "<details" not in page  # which a browser does not print
 
 
