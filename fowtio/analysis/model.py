@@ -17,7 +17,7 @@ from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError, require_type
-from model.conventions import PLATFORM_DOFS, freeze
+from model.conventions import PLATFORM_DOFS, about_axis, freeze
 from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
@@ -37,13 +37,15 @@ from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem, mooring_state
 from model.names import suggestion
 from model.reuse import cached_property, read_only
-from model.sizing.floater import reballasted
+from model.sizing.floater import ballast_of, reballasted, tilt_stiffness, tower_and_top_mass
 from model.sizing.hull import Hull
+from model.sizing.lines import line_pull
 from model.turbine.aero.aerodynamics import Aerodynamics, Parked
 from model.turbine.aero.performance import RotorTable
 from model.turbine.control.controller import RotorController, rosco_gains
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.blade import Blade
+from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper
 from model.turbine.structure.elastic_base import BaseModes, TowerBase
 from model.turbine.structure.matrices import structural_matrices
@@ -485,25 +487,68 @@ class Model:
                 f"the tower begins at {tube.height[0]:g} m, but the platform carries the tower at"
                 f" {self.tower.base_height:g} m (TowerBsHt); give elevations above still water"
             )
-        tower, platform = with_tube(self.tower, tube), self.platform
+        tower = with_tube(self.tower, tube)
         hub_height = replace(self.structure, tower=tower).hub_height
         if (clearance := hub_height - self.rotor.diameter / 2) <= 0:
             raise ModelError(f"the blades reach {-clearance:.1f} m into the water; raise the tower")
+        floater = self
         if self.designed_hull is not None:
             load = tower.mass - self.tower.mass
             try:
-                platform = reballasted(self.designed_hull, platform, load, self.reference_point[:2])
+                floater = self._reballasted(load, load * self.reference_point[:2])
             except ValueError as error:
                 size = f"{tower.mass / 1e3:.0f} t and walls of up to {tube.wall.max():.3g} m"
                 raise ModelError(f"with a tower of {size}, {error}") from None
-        structure = replace(self.structure, tower=tower, platform=platform)
+        structure = replace(floater.structure, tower=tower)
         tower = tower_on_floater(
-            structure, infinite_added_mass(self.hydro), self._support_stiffness
+            structure, infinite_added_mass(self.hydro), floater._support_stiffness
         )
         aerodynamics = self.aerodynamics
         if aerodynamics is not None and not same_outline:
             aerodynamics = aerodynamics.on_tower(self.tower, tower, tube)
-        return replace(self, tower=tower, platform=platform, aerodynamics=aerodynamics)
+        return replace(floater, tower=tower, aerodynamics=aerodynamics)
+
+    def _reballasted(self, load: float, moment: NDArray) -> Model:
+        """Return a copy whose designed hull carries a further load; see `reballasted`."""
+        assert self.designed_hull is not None
+        changed = replace(
+            self, platform=reballasted(self.designed_hull, self.platform, load, moment)
+        )
+        # Other compartments may now be slack.
+        change = changed._free_surface_stiffness - self._free_surface_stiffness
+        if not change.any():
+            return changed
+        additional = self.additional or additional_contribution(
+            np.zeros(6), np.zeros((6, 6)), np.zeros((6, 6)), "free surfaces"
+        )
+        return replace(
+            changed, additional=replace(additional, stiffness=additional.stiffness + change)
+        )
+
+    def trimmed_for(self, heading: float) -> Model:
+        """Return a copy whose ballast balances the rotor when the wind has a heading [rad].
+
+        A designed hull is otherwise trimmed for wind along +x. Any other model stays as it is.
+
+        Examples
+        --------
+        >>> model.trimmed_for(0.5)
+        """
+        if self.designed_hull is None or not heading:
+            return self
+        turbine = tower_and_top_mass(self.structure)
+        overhang = turbine.mass * turbine.forward
+        try:
+            return self._reballasted(0.0, overhang * (about_axis(heading, 2)[:2, 0] - [1.0, 0.0]))
+        except ValueError:  # the user has changed the mass beyond what the tanks hold
+            return self
+
+    @property
+    def _free_surface_stiffness(self) -> NDArray:
+        """The stiffness (6, 6) of the slack compartments of a designed hull."""
+        if self.designed_hull is None:
+            return np.zeros((6, 6))
+        return ballast_of(self.designed_hull, self.platform).free_surface_stiffness(self.gravity)
 
     @property
     def _support_stiffness(self) -> NDArray | None:
@@ -702,16 +747,24 @@ class Model:
 
     @property
     def metacentric_heights(self) -> NDArray:
-        """GM in roll and pitch [m]: the stiffness of buoyancy and weight at rest over ρ g V."""
-        stiffness = self.rigid_stiffness
-        heave = 2
-        roll_pitch = slice(3, 5)
-        tilt_stiffness = np.diag(stiffness)[roll_pitch]
-        if stiffness[heave, heave] > 0:  # the floater tilts about the centre of its waterplane
-            tilt_stiffness = (
-                tilt_stiffness - stiffness[heave, roll_pitch] ** 2 / stiffness[heave, heave]
-            )
-        return tilt_stiffness / buoyancy_force(self.hydro)
+        """GM in roll and pitch [m]; see `metacentric_height`."""
+        return np.diag(self._metacentric_tensor)
+
+    @property
+    def metacentric_height(self) -> float:
+        """GM about the weaker axis [m]: the stiffness of buoyancy and weight at rest over ρ g V.
+
+        The pull of the lines counts as a weight. A designed hull includes its free surfaces.
+        """
+        return float(np.linalg.eigvalsh(self._metacentric_tensor)[0])
+
+    @property
+    def _metacentric_tensor(self) -> NDArray:
+        tilt = tilt_stiffness(self.rigid_stiffness + self._free_surface_stiffness)
+        if self.mooring is not None:
+            pull, height = line_pull(self.mooring, mooring_state(self.mooring, np.zeros(6)))
+            tilt = tilt - pull * height * np.eye(2)
+        return tilt / buoyancy_force(self.hydro)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

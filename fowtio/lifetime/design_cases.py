@@ -115,6 +115,10 @@ class BinWidths:
                 " wide; expected widths from 0.25 to 20"
             )
 
+    def widened(self) -> BinWidths:
+        """Return bins that are twice as wide, which give about a fifth of the load cases."""
+        return BinWidths(*(min(2 * width, 20.0) for width in vars(self).values()))
+
 
 class PitchedRotor(NamedTuple):
     """What the DLCs take from a turbine with pitch control, in SI units."""

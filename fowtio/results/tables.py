@@ -590,12 +590,13 @@ def mass_and_stiffness(operating_points: OperatingPoints) -> Table:
     return Table(
         name="mass_and_stiffness",
         title=f"Mass and stiffness by source, {operating_points.label(point)};"
-        f" metacentric height {pitch:.3g} m",
+        f" metacentric height {model.metacentric_height:.3g} m",
         columns=table.columns[:count],
         rows=tuple(row[:count] for row in table.rows if any(row[1:count])),
         note=f"Matrices are about the origin. Hydrostatics: {model.hydro.contents.stiffness}. The"
-        f" metacentric height is that in pitch, at rest and without moorings or tuned mass dampers;"
-        f" in roll it is {roll:.3g} m.",
+        f" metacentric height is {roll:.3g} m in roll and {pitch:.3g} m in pitch, at rest. It"
+        " includes the pull of the lines and the free surfaces of a designed hull, but no tuned"
+        " mass dampers.",
         whole=True,
     )
 

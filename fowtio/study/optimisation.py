@@ -37,7 +37,7 @@ from fowtio.study.schemas.schema import (
     read_by_schema,
 )
 from fowtio.study.site import Site, load_site
-from fowtio.study.study_file import SETTINGS, DesignLimits, Options
+from fowtio.study.study_file import ANCHORS, DIRECTIONS, SETTINGS, DesignLimits, Options
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, Settings
@@ -50,7 +50,7 @@ from model.sizing.quantities import LIFE, QUANTITIES, check_name, level_of
 from model.sizing.space import DIMENSIONS, DesignVariable
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
-METHODS = ("cobyla", "ga", "nsga2", "grid")
+METHODS = ("slopes", "ga", "nsga2", "grid")
 TURBINES = ("dtu10mw", "nrel5mw", "iea15mw", "iea22mw")
 
 
@@ -83,6 +83,14 @@ def _read_limit(written: str, folder: Path) -> tuple[float, str | None]:
     return read_number(factor or "1"), first
 
 
+def _read_bins(written: str, folder: Path) -> tuple[float, ...]:
+    widths = numbers().read(written, folder)
+    if len(widths) != 3 or not all(0.25 <= width <= 20 for width in widths):
+        raise ValueError
+    return widths
+
+
+_BINS = replace(numbers(), expected="three numbers from 0.25 to 20", read=_read_bins)
 _COST = Kind(expected="a cost file, or the name of one that comes with fowtio", read=_read_cost)
 _SITE = Kind(expected="a site file, or the name of one that comes with fowtio", read=_read_site)
 _TURBINE = Kind(expected=f"{', '.join(TURBINES)} or a deck (.fst)", read=_read_turbine)
@@ -130,7 +138,10 @@ class Stage:
         "Space", TEXT, "space of designs, or reduced:STAGE around its picks", _ONLY_SPACE
     )
     method: str = entry(
-        "Method", choice(METHODS), "local search, genetic algorithms, or every design", "cobyla"
+        "Method",
+        choice(METHODS, {"cobyla": "slopes"}),
+        "local search, genetic algorithms, or every design",
+        "slopes",
     )
     objectives: tuple[str, ...] = entry("Objectives", WORDS, "quantities to minimise", ("cost",))
     relative_to: str | None = entry(
@@ -145,7 +156,7 @@ class Stage:
     elite: int = entry("Elite", _WHOLE, "best designs that are kept in the next generation", 0)
     seed: int = entry("Seed", _WHOLE, "seed of the random numbers", 1)
     designs: int | None = entry(
-        "Designs", _COUNT, "designs of cobyla in a round; DEFAULT: 6, and 2 to 4 per variable", None
+        "Designs", _COUNT, "designs of slopes in a round; DEFAULT: 6, and 1 or 3 per variable", None
     )
     line: int
 
@@ -243,6 +254,15 @@ class OptimisationStudy:
         None,
     )
     dlcs: tuple[str, ...] = entry("DLCs", WORDS, "design load cases of the site; DEFAULT: all", ())
+    bins: tuple[float, ...] = entry(
+        "Bins", _BINS, "widths of the site's bins of wind speed, Hs and Tp", (2.0, 1.0, 2.0)
+    )
+    directions: str = entry(
+        "Directions",
+        choice(DIRECTIONS),
+        "in which load cases along +x are judged; DEFAULT: worst with a HullFile",
+        None,
+    )
     must_pass: bool = entry(
         "MustPass",
         FLAG,
@@ -300,10 +320,11 @@ class OptimisationStudy:
 
     @property
     def design_basis(self) -> dict[str, Any]:
-        """Those of life, S-N curve and frequency margin that differ from their defaults."""
+        """The directions of a hull file, and the other entries that differ from their defaults."""
         names = "years", "detail", "environment", "frequency_margin"
         values = {name: getattr(self, name) for name in names}
-        return {name: v for name, v in values.items() if v != getattr(OptimisationStudy, name)}
+        changed = {name: v for name, v in values.items() if v != getattr(OptimisationStudy, name)}
+        return changed | ({"directions": self.directions} if self.hull else {})
 
     @property
     def fatigue_cases(self) -> tuple[LoadCase, ...]:
@@ -321,6 +342,7 @@ _MOTION_LIMITS = tuple(v for v in entries(DesignLimits) if v.key != "broken_offs
 _LIMIT_OF = {limit.key.replace("_limit", "_utilisation"): limit for limit in _MOTION_LIMITS}
 _FURTHER = (
     Value("WaterDepth", "depth", LENGTH, "DEFAULT: that of anchors, site, cost or hull file", None),
+    Value("Anchors", "anchors", choice(ANCHORS), "DEFAULT: the kind in the cost file", None),
     *_MOTION_LIMITS,
     *_OPTIONS,
     *(value for value in SEARCH_SETTINGS if value.key != "del_method"),
@@ -510,6 +532,7 @@ def _dependent_defaults(
     has_design_cases = has_shares or any(case.safety > 1 for case in own_cases)
     defaults = {
         "line_dynamics": has_hull,
+        "directions": "worst" if has_hull else "given",
         "must_pass": has_hull and (has_design_cases or contents["site"] is not None),
         "cost_case": "" if has_hull else cases[0].name,
     }
@@ -524,7 +547,10 @@ def _cost_file(contents: Contents) -> CostFile:
     file = read_hull(contents["hull"])
     stated = (site and site.depth) or (given and given.depth)
     depth = stated if stated and file.lines is None else file.bem["depth"]
-    return replace(given or read_cost(_DEFAULT_PRICES), depth=contents["depth"] or depth)
+    prices = given or read_cost(_DEFAULT_PRICES)
+    return replace(
+        prices, depth=contents["depth"] or depth, anchor=contents["anchors"] or prices.anchor
+    )
 
 
 def _check_hull_inputs(contents: Contents, varied: Collection[str]) -> None:
@@ -571,6 +597,9 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
             "depth",
             "coefficients",
             "dlcs",
+            "bins",
+            "directions",
+            "anchors",
         }:
             contents.problem(key, "this input needs a HullFile")
         if contents["turbine"] != TURBINES[0]:
@@ -579,6 +608,8 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
         return dict.fromkeys(DIMENSIONS, (None, "m"))
     if contents["dlcs"] and contents["site"] is None and contents.is_valid("site"):
         contents.problem("dlcs", "DLCs selects from the load cases of a Site; name one")
+    if "bins" in contents.lines and contents["site"] is None and contents.is_valid("site"):
+        contents.problem("bins", "Bins divides the conditions of a Site; name one")
     for key, name in (("bands", "table FREQUENCIES"), ("published", "table PUBLISHED DESIGNS")):
         if contents[key]:
             text = f"{name} is for parametric semisubmersibles; leave it out with a HullFile"
@@ -739,7 +770,7 @@ def _check_stages(contents: Contents, stages: Sequence[Stage]) -> None:
         for text in _stage_problems(stage, [s.name for s in stages[:k]], spaces):
             contents.problem("stages", f"stage {stage.name!r}: {text}", stage.line)
         rows = (row for row in contents["spaces"] if row["space"] == stage.space)
-        for row in (row for row in rows if row["spacing"] is None and stage.method != "cobyla"):
+        for row in (row for row in rows if row["spacing"] is None and stage.method != "slopes"):
             text = f"{row['name']} needs a Spacing for the method {stage.method}"
             contents.problem("spaces", text, row["line"])
 

@@ -366,6 +366,7 @@ def _read_factors(written: str, folder: Path) -> tuple[float, ...]:
 
 _FACTOR, _STRENGTH = number(above=0), number("MPa", above=0, maximum=MAX_STRENGTH / 1e6)
 _FACTORS = replace(numbers(), expected="two numbers above 0", read=_read_factors)
+ANCHORS, DIRECTIONS = ("drag", "pile"), ("worst", "given")
 # The keys are the attributes of `FatigueSettings`, which has the defaults.
 DESIGN_BASIS = tuple(
     Value(name, key, kind, f"{text}; DEFAULT: {default}", None)
@@ -390,6 +391,14 @@ DESIGN_BASIS = tuple(
         ("ULSFactors", "uls_factors", _FACTORS, "on mean and dynamic tension", "1.3 1.75"),
         ("ALSFactors", "als_factors", _FACTORS, "the same with a broken line", "1.0 1.1"),
         ("CapacityFactor", "capacity_factor", _FACTOR, "line strength over the MBL", 0.95),
+        ("Anchors", "anchors", choice(ANCHORS), "drag anchors must not be lifted", "unknown"),
+        (
+            "Directions",
+            "directions",
+            choice(DIRECTIONS),
+            "in which load cases along +x are judged",
+            "worst at a site, else given",
+        ),
     )
 )
 

@@ -189,6 +189,15 @@ class Damage:
         with np.errstate(divide="ignore"):
             return self.years / self.total
 
+    def scaled(self, factor: float) -> Damage:
+        """Return the damage times a factor, with the DEL that causes it."""
+        return replace(
+            self,
+            by_case=factor * self.by_case,
+            total=factor * self.total,
+            equivalent_range=factor ** (1 / self.power) * self.equivalent_range,
+        )
+
 
 def lifetime_damage(
     moments: np.ndarray,

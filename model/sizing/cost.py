@@ -18,7 +18,7 @@ from itertools import cycle
 import numpy as np
 
 from model.mooring.system import MooringState
-from model.sizing.anchors import drag_anchor_mass, suction_pile_size
+from model.sizing.anchors import DRAG_SOILS, PILE_SOILS, drag_anchor_mass, suction_pile_size
 from model.sizing.floater import MooredHull
 from model.sizing.hull import Plating
 from model.sizing.station_keeping import LineSection
@@ -205,6 +205,11 @@ def anchor_design_load(floater: MooredHull, loaded: MooringState, safety: float)
     return safety * float(loaded.anchor_tension[floater.anchored].max())
 
 
+def anchor_kind(line_kind: str, preferred: str = "drag") -> str:
+    """Return "drag" or "pile". Tendons and taut legs pull upwards, so they always have piles."""
+    return "pile" if line_kind in ("tendon", "taut") else preferred
+
+
 def floater_cost(
     floater: MooredHull,
     sections: Sequence[LineSection],
@@ -229,7 +234,7 @@ def floater_cost(
     capacity : float
         Ultimate holding capacity of each anchor [N].
     soil : str
-        A key of `DRAG_SOILS` or `PILE_SOILS`. Piles that replace drag anchors stand in soft clay.
+        A key of `DRAG_SOILS` or `PILE_SOILS`. Anchors of the other kind stand in soft clay.
     prices : Prices, optional
         Unit prices; by default those of the source thesis.
     layout : PlateLayout, optional
@@ -237,10 +242,10 @@ def floater_cost(
     anchor : {"drag", "pile"}
         Tendons and taut legs pull upwards, so they have suction piles in any case.
     """
-    if anchor == "drag" and line_kind not in ("tendon", "taut"):
-        anchor_mass = drag_anchor_mass(capacity, soil)
+    if anchor_kind(line_kind, anchor) == "drag":
+        anchor_mass = drag_anchor_mass(capacity, soil if soil in DRAG_SOILS else "mk6_soft_clay")
     else:
-        pile_soil = "soft_clay" if anchor == "drag" else soil
+        pile_soil = soil if soil in PILE_SOILS else "soft_clay"
         *_, anchor_mass = suction_pile_size(capacity, pile_soil)
         anchor = "suction pile"
 

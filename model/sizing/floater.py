@@ -12,7 +12,9 @@ import numpy as np
 from model.conventions import weight_stiffness
 from model.dynamics.rigid_body import RigidBody
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.sizing.hull import Ballast, Hull
+from model.sizing.hull import Hull
+from model.sizing.lines import line_pull
+from model.sizing.tanks import Ballast
 from model.turbine.structure.matrices import rotor_nacelle
 from model.turbine.structure.turbine import TurbineStructure
 
@@ -53,8 +55,6 @@ class MooredHull:
         The mooring lines at zero offset.
     body : RigidBody
         Steel and ballast, without the turbine.
-    metacentric_height : float
-        With the turbine, about the weaker horizontal axis [m].
     """
 
     hull: Hull
@@ -62,7 +62,26 @@ class MooredHull:
     at_rest: MooringState
     body: RigidBody
     ballast: Ballast
-    metacentric_height: float
+    turbine: TurbineMass
+
+    @property
+    def metacentric_height(self) -> float:
+        """GM [m] about the weaker axis, with turbine, pull of the lines and free surfaces."""
+        return self._least_height(self.ballast.free_surface_stiffness(self.mooring.gravity))
+
+    @property
+    def solid_metacentric_height(self) -> float:
+        """The `metacentric_height` that the floater would have if its ballast were solid [m]."""
+        return self._least_height(np.zeros((6, 6)))
+
+    def _least_height(self, free_surfaces: np.ndarray) -> float:
+        density, gravity = self.mooring.density, self.mooring.gravity
+        pull, fairlead_height = line_pull(self.mooring, self.at_rest)
+        mass_moment = self.body.mass * self.body.centre[2] + self.turbine.mass * self.turbine.height
+        weight_moment = gravity * mass_moment + pull * fairlead_height
+        tilt = tilt_stiffness(self.hull.hydrostatic_stiffness(density, gravity) + free_surfaces)
+        buoyancy = density * gravity * self.hull.volume
+        return float((np.linalg.eigvalsh(tilt)[0] - weight_moment) / buoyancy)
 
     @property
     def ballast_mass(self) -> float:
@@ -92,10 +111,23 @@ class MooredHull:
 
     @property
     def stiffness(self) -> np.ndarray:
-        """Stiffness (6, 6) of buoyancy, platform weight and moorings at rest."""
+        """Stiffness (6, 6) of buoyancy, platform weight, free surfaces and moorings at rest."""
         density, gravity = self.mooring.density, self.mooring.gravity
         weight = weight_stiffness(self.body.mass, self.body.centre, gravity)
-        return self.hull.hydrostatic_stiffness(density, gravity) + weight + self.at_rest.stiffness
+        buoyancy = self.hull.hydrostatic_stiffness(density, gravity)
+        free_surfaces = self.ballast.free_surface_stiffness(gravity)
+        return buoyancy + weight + free_surfaces + self.at_rest.stiffness
+
+
+def tilt_stiffness(stiffness: np.ndarray) -> np.ndarray:
+    """Return the stiffness (2, 2) in roll and pitch of a floater (6, 6) that is free to heave.
+
+    The floater then tilts about the centre of its waterplane.
+    """
+    tilt, heave = stiffness[3:5, 3:5], stiffness[2, 2]
+    if heave <= 0:
+        return tilt
+    return tilt - np.outer(stiffness[2, 3:5], stiffness[2, 3:5]) / heave
 
 
 def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> MooredHull:
@@ -119,25 +151,18 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Moor
     body, ballast, untrimmed = _ballasted(hull, mass, moment)
     _require_trim(untrimmed, turbine.mass * abs(turbine.forward) + _TRIM_TOLERANCE * mass, ballast)
 
-    # GM = z_B + I / V - z_G, with the smaller central principal moment I of the waterplane.
-    area, first_moments = hull.waterplane[3, 3], hull.waterplane[3, :2]
-    central = hull.waterplane[:2, :2] - np.outer(first_moments, first_moments) / area
-    metacentre = hull.centre_of_buoyancy[2] + np.linalg.eigvalsh(central)[0] / hull.volume
-    weight_moment = mass * body.centre[2] + turbine.mass * turbine.height
-    height = metacentre - weight_moment / (mass + turbine.mass)
-    if height <= 0 and not has_tendons(mooring):
+    floater = MooredHull(
+        hull=hull, mooring=mooring, at_rest=rest, body=body, ballast=ballast, turbine=turbine
+    )
+    if (height := floater.metacentric_height) <= 0 and not has_tendons(mooring):
+        remedy = "take a wider hull, denser ballast or more draft"
+        if (solid := floater.solid_metacentric_height) > 0:
+            remedy = f"it is {solid:.2f} m without free surfaces, so reduce compartment_size"
         raise ValueError(
             f"the platform would capsize, its metacentric height with the turbine is {height:.2f} "
-            "m; take a wider hull, denser ballast or more draft"
+            f"m; {remedy}"
         )
-    return MooredHull(
-        hull=hull,
-        mooring=mooring,
-        at_rest=rest,
-        body=body,
-        ballast=ballast,
-        metacentric_height=float(height),
-    )
+    return floater
 
 
 def has_tendons(mooring: MooringSystem) -> bool:
@@ -147,21 +172,34 @@ def has_tendons(mooring: MooringSystem) -> bool:
     return bool((is_steep & (mooring.length < np.linalg.norm(chord, axis=1))).all())
 
 
-def reballasted(hull: Hull, platform: RigidBody, load: float, axis: np.ndarray) -> RigidBody:
+def ballast_of(hull: Hull, platform: RigidBody) -> Ballast:
+    """Return the ballast with which a hull has the mass and the trim of a platform.
+
+    If no ballast gives that mass, the tanks are taken to have no free surfaces.
+    """
+    try:
+        _, ballast, _ = _ballasted(hull, platform.mass, platform.mass * platform.centre[:2])
+    except ValueError:  # the user has changed the mass beyond what the tanks hold
+        return Ballast(moments=np.zeros((4, 4)), tanks=())
+    return ballast
+
+
+def reballasted(hull: Hull, platform: RigidBody, load: float, moment: np.ndarray) -> RigidBody:
     """Return a platform with the ballast that keeps its draft and trim under a further load.
 
-    The `load` is a mass [kg] on the vertical `axis` (2,) [m]. Only the change is taken from the
-    `hull`, so that the platform keeps a centre of mass and an inertia that were given.
+    The `load` is a mass [kg] with the first moments `moment` (2,) [kg m]. Only the change is taken
+    from the `hull`, so that the platform keeps a centre of mass and an inertia that were given.
 
     Raises
     ------
     ValueError
         If the ballast cannot make up for the load.
     """
-    moment = platform.mass * platform.centre[:2]
-    before, _, untrimmed = _ballasted(hull, platform.mass, moment)
-    after, ballast, remaining = _ballasted(hull, platform.mass - load, moment - load * axis)
-    _require_trim(remaining, np.hypot(*untrimmed) + _TRIM_TOLERANCE * platform.mass, ballast)
+    present = platform.mass * platform.centre[:2]
+    before, _, untrimmed = _ballasted(hull, platform.mass, present)
+    after, ballast, remaining = _ballasted(hull, platform.mass - load, present - moment)
+    if load:  # a moment alone is that of the rotor's overhang, which the tanks need not give
+        _require_trim(remaining, np.hypot(*untrimmed) + _TRIM_TOLERANCE * platform.mass, ballast)
     return RigidBody(
         mass=after.mass,
         centre=platform.centre + after.centre - before.centre,

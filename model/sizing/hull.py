@@ -21,12 +21,23 @@ from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
 from model.hydro.strip.shape import MemberShape, Solids, between, unit_stiffness
 from model.reuse import cached_property
+from model.sizing.solids import hollow, solid, united
+from model.sizing.tanks import (
+    COMPARTMENT_SIZE,
+    DENSEST_WATER,
+    Ballast,
+    Tank,
+    TankLayout,
+    TankSpace,
+    filled_tanks,
+)
 
 STEEL_DENSITY = 7850.0  # kg/m³
 CONCRETE_DENSITY = 2400.0  # kg/m³
 _BRACE = 0.3  # of the widest member at the surface; a thinner one is no column
 _JOINT = 0.05  # m; members with a smaller gap are attached to each other
-_DENSEST_WATER, _DENSEST_CONCRETE = 1100.0, 4000.0  # kg/m³; a density tells the material
+_POST = 0.6  # of the width of a column; a narrower member on top of it is no part of the column
+_DENSEST_CONCRETE = 4000.0  # kg/m³; denser walls are of steel
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -65,10 +76,9 @@ class Member(MemberShape):
     ballast: bool = False
     hole: bool = False
 
-    @property
-    def drag_area(self) -> float:
-        """Cd times area [m²] in a flow along x."""
-        along_a, along_b, axial = self.frame[:, 0]
+    def drag_area(self, heading: float = 0.0) -> float:
+        """Return Cd times area [m²] in a horizontal flow with a heading [rad]."""
+        along_a, along_b, axial = self.frame[:, :2] @ [np.cos(heading), np.sin(heading)]
         across = np.hypot(along_a, along_b)
         width = self.drag * self.diameter
         if self.side_drag is not None:
@@ -76,6 +86,25 @@ class Member(MemberShape):
             width = self.size.mean(axis=0) * self.side_drag @ np.square([along_b, along_a])
         end = self.axial_drag / 2 * np.pi / 4 * self.diameter**2
         return float(width * self.length * across + end * abs(axial) ** 3)
+
+    @property
+    def interior(self) -> Member | None:
+        """The space between its wall and its end plates; None if it is solid."""
+        first, last = np.multiply(self.plated, self.wall / self.length) * [1, -1] + [0, 1]
+        if last - first < 1e-6:
+            return None
+        start, end = self.points([first, last])
+        part = self.resized(between(self.size, [first, last]))
+        return hollow(replace(part, start=start, end=end), self.wall)
+
+    @property
+    def bulkhead_heading(self) -> float:
+        """The direction [rad] of one set of its vertical bulkheads, which turns with the hull."""
+        if not self.upright:
+            x, y, _ = self.frame[2]
+        else:
+            x, y, _ = self.frame[0] if self.sides else self.start.round(3)
+        return float(np.arctan2(y, x))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -98,56 +127,6 @@ class Plating:
         return self.density < _DENSEST_CONCRETE
 
 
-@dataclass(frozen=True, kw_only=True)
-class Tank:
-    """The ballast in a member: density [kg/m³], mass and capacity [kg], and its top [m].
-
-    `centre` is the position of the full tank in plan [m].
-    """
-
-    member: str
-    density: float
-    mass: float
-    capacity: float
-    level: float
-    is_variable: bool = True
-    centre: tuple[float, float] = (0.0, 0.0)
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class Ballast:
-    """The ballast of a hull, with its mass moments ∫ p pᵀ dm (4, 4), p = (x, y, z, 1)."""
-
-    moments: NDArray
-    tanks: tuple[Tank, ...]
-
-    @property
-    def water_mass(self) -> float:
-        """The part of its mass that is water [kg]."""
-        return sum(tank.mass for tank in self.tanks if tank.density < _DENSEST_WATER)
-
-    @property
-    def reserve(self) -> float:
-        """The fraction by which all variable tanks could stay away from both empty and full.
-
-        The ballast may move between them, but keeps its mass and its trimming moments.
-        """
-        tanks = [tank for tank in self.tanks if tank.is_variable]
-        capacity, mass = np.transpose([(tank.capacity, tank.mass) for tank in tanks])
-
-        balance = np.transpose([(1.0, *tank.centre) for tank in tanks]) * capacity / capacity.sum()
-        # The variables are the filled fractions, followed by the reserve.
-        count = len(tanks)
-        solution = scipy.optimize.linprog(
-            np.append(np.zeros(count), -1.0),
-            A_ub=np.column_stack([np.vstack([-np.eye(count), np.eye(count)]), np.ones(2 * count)]),
-            b_ub=np.repeat([0.0, 1.0], count),
-            A_eq=np.column_stack([balance, np.zeros(3)]),
-            b_eq=balance @ (mass / capacity),
-        )
-        return max(float(solution.x[-1]), 0.0) if solution.success else 0.0
-
-
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Hull:
     """A hull at its design draft. `model.sizing.families` builds the usual ones.
@@ -160,6 +139,10 @@ class Hull:
         Where the tower stands [m]; by default on the z axis, at the height that the turbine has.
     ballast_density : float
         Density of the ballast [kg/m³], by default that of concrete.
+    compartment_size : float
+        Largest length and width of a compartment, if this ballast is water [m].
+    openings : (points, 3) array, optional
+        Points through which water would enter the hull [m]; by default the foot of the tower.
     family : str
         "semi", "spar", "barge" or "tlp". It selects the symmetry of the panel mesh.
     dimensions : mapping
@@ -170,6 +153,8 @@ class Hull:
     fairleads: NDArray
     tower_base: NDArray | None = None
     ballast_density: float = CONCRETE_DENSITY
+    compartment_size: float = COMPARTMENT_SIZE
+    openings: NDArray | None = None
     family: str = ""
     dimensions: Mapping[str, float] = field(default_factory=dict)
 
@@ -223,12 +208,14 @@ class Hull:
         return np.reshape(list(distinct), (-1, 3))
 
     def _top_segment(self, member: Member) -> Member:
-        """Return the highest of the members that continue one along its axis."""
+        """Return the highest of the members that continue one along its axis, except posts."""
         for other in self.members:
             *across, along = other.frame @ (member.end - other.start)
             contains_end = along > -_JOINT and np.hypot(*across) < other.diameter / 2
             is_parallel = other.frame[2] @ member.frame[2] > 0.95
-            if contains_end and is_parallel and other.end[2] > member.end[2] and not other.hole:
+            is_post = other.size[0].min() < _POST * member.size[1].min()
+            rises = other.end[2] > member.end[2]
+            if contains_end and is_parallel and rises and not (is_post or other.hole):
                 return self._top_segment(other)
         return member
 
@@ -329,14 +316,29 @@ class Hull:
             for (part, wall, density), area in areas.items()
         )
 
+    @cached_property
+    def tanks(self) -> tuple[TankSpace, ...]:
+        """The tanks with their compartments. Each member that takes ballast is one tank."""
+        layout = TankLayout(density=self.ballast_density, compartment_size=self.compartment_size)
+        holes = united(solid(hollow(m, -m.wall)) for m in self.members if m.hole)
+        return tuple(
+            TankSpace.of(m.name, layout, solid(m.interior) - holes, m.frame[2], m.bulkhead_heading)
+            for m in self.members
+            if m.ballast and not m.hole and m.interior is not None
+        )
+
     def filled(self, mass: float, moment: NDArray) -> Ballast:
-        """Return ballast of a mass [kg] up to one level, which cannot give any trimming `moment`.
+        """Return ballast of a mass [kg] with the trimming moments (2,) ∫ x dm and ∫ y dm [kg m].
+
+        Solid ballast is filled up to one level, and so gives no moment.
 
         Raises
         ------
         ValueError
             If the tanks are too small.
         """
+        if self.ballast_density < DENSEST_WATER:
+            return filled_tanks(self.tanks, mass, moment)
         level, moments = self.ballast(mass)
         tank = Tank(
             member="",

@@ -14,14 +14,13 @@ from dataclasses import dataclass, field, replace
 from typing import Self
 
 import numpy as np
-import scipy
 from numpy.typing import NDArray
 
 from model.hydro.strip.shape import between
 from model.reuse import cached_property
 from model.sizing.families import KEEL_AXIAL_DRAG, PLATE_AXIAL_DRAG, SQUARE_DRAG
-from model.sizing.hull import Ballast, Hull, Member, Tank, structure_moments
-from model.sizing.members import Compartment, MemberLayout
+from model.sizing.hull import Hull, Member, structure_moments
+from model.sizing.members import MemberLayout
 from model.sizing.solids import (
     WELD,
     below,
@@ -35,63 +34,16 @@ from model.sizing.solids import (
     united,
     volume_moments,
 )
+from model.sizing.tanks import LEAST_VOLUME, Ballast, TankLayout, TankSpace, filled_tanks
 
 _CONTACT = 0.05  # m; members with a smaller gap are attached to each other
 _SLENDER = 0.12  # width over the cube root of the displaced volume; OC4's braces have 0.07
 _ROUND = 1.1  # perimeter² / (4π area) of a round waterline is below this; a square has 1.27
-_SOUNDINGS, _LAYERS = 24, 240  # of a tank: levels that are computed, and layers between them
-_TRIM_PENALTY = 1e3  # the cost of an unbalanced moment, far above that of raising any ballast
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class _TankTable:
-    """The sounding table of a compartment, from empty to full.
-
-    Attributes
-    ----------
-    moments : (levels, 4, 4) array
-        Mass moments ∫ p pᵀ dm of its ballast, with p = (x, y, z, 1).
-    height : (levels,) array
-        Elevation of the highest point of the ballast [m].
-    """
-
-    member: str
-    compartment: Compartment
-    moments: NDArray
-    height: NDArray
-
-    @property
-    def capacity(self) -> float:
-        """Mass of the ballast in the full tank [kg]."""
-        return float(self.moments[-1, 3, 3])
-
-    @property
-    def fixed_mass(self) -> float:
-        """Mass of the fixed ballast [kg]; zero if the ballast is variable."""
-        return self.compartment.mass or (self.compartment.fill or 0.0) * self.capacity
-
-    def moments_of(self, mass: NDArray | float) -> NDArray:
-        """Return the moments (..., 4, 4) of masses (...) of ballast [kg]."""
-        columns = self.moments.reshape(-1, 16).T
-        values = [np.interp(mass, self.moments[:, 3, 3], column) for column in columns]
-        return np.stack(values, axis=-1).reshape(*np.shape(mass), 4, 4)
-
-    def tank(self, mass: float) -> Tank:
-        """Return the description of the compartment with a mass [kg] of ballast."""
-        return Tank(
-            member=self.member,
-            density=self.compartment.density,
-            mass=mass,
-            capacity=self.capacity,
-            level=float(np.interp(mass, self.moments[:, 3, 3], self.height)),
-            is_variable=self.compartment.is_variable,
-            centre=tuple((self.moments[-1, 3, :2] / self.capacity).round(6).tolist()),
-        )
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class JoinedHull(Hull):
-    """A hull of any members, which `JoinedHull.of` builds. It needs the library manifold3d.
+    """A hull of any members, which `JoinedHull.of` builds.
 
     Attributes
     ----------
@@ -283,131 +235,29 @@ class JoinedHull(Hull):
         return self.steel.sum(axis=0) + self.outfit
 
     @cached_property
-    def _tables(self) -> tuple[_TankTable, ...]:
-        return tuple(
-            self._table(layout, compartment)
-            for layout in self.layouts
-            for compartment in layout.compartments
-        )
+    def tanks(self) -> tuple[TankSpace, ...]:
+        """The tanks of all members, with their compartments."""
+        return tuple(self._tank(layout, tank) for layout in self.layouts for tank in layout.tanks)
 
-    def _table(self, layout: MemberLayout, compartment: Compartment) -> _TankTable:
-        """Return the sounding table of a compartment; raise ValueError if it has no room."""
-        spaces = (_inside_plates(m) for m in self.members if m.name == layout.name)
-        space = united(solid(part) for part in spaces if part is not None)
-        first_end, last_end = between(layout.joints, compartment.span) @ layout.direction
+    def _tank(self, layout: MemberLayout, tank: TankLayout) -> TankSpace:
+        """Return the compartments of a tank in a member; raise ValueError if it has no room."""
+        segments = [member for member in self.members if member.name == layout.name]
+        space = united(solid(m.interior) for m in segments if m.interior is not None)
+        first_end, last_end = between(layout.joints, tank.span) @ layout.direction
         space = below(below(space, last_end, layout.direction), -first_end, -layout.direction)
         space -= union_of(self._preceding(layout.name))
-        if space.volume() < 1e-3:
-            first, last = compartment.span
+        if space.volume() < LEAST_VOLUME:
+            first, last = tank.span
             raise ValueError(
-                f"member {layout.name!r}: its compartment from {first:g} to {last:g} has no room,"
+                f"member {layout.name!r}: its tank from {first:g} to {last:g} has no room,"
                 " because it is solid or lies inside another member; move the ballast there"
             )
-        direction = layout.direction if compartment.along_axis else np.array([0.0, 0.0, 1.0])
-        extent = triangles(space) @ direction
-        levels = np.linspace(extent.min(), extent.max(), _SOUNDINGS + 1)[1:]
-        contents = [below(space, level, direction) for level in levels]
-        volumes = np.array([np.zeros((4, 4)), *map(volume_moments, contents)])
-        tops = [content.bounding_box()[5] for content in contents]
-        return _TankTable(
-            member=layout.name,
-            compartment=compartment,
-            moments=compartment.density * volumes,
-            height=np.array([space.bounding_box()[2], *tops]),
-        )
+        heading = segments[0].bulkhead_heading
+        return TankSpace.of(layout.name, tank, space, layout.direction, heading)
 
     def filled(self, mass: float, moment: NDArray) -> Ballast:
-        """Return ballast of a mass [kg] whose moments (2,) ∫ x dm and ∫ y dm [kg m] trim the hull.
-
-        The variable ballast lies as low as the trim allows. Where the tanks cannot give the
-        moments, they come as close as possible.
-
-        Raises
-        ------
-        ValueError
-            The fixed ballast does not fit or sinks the hull, or the variable ballast does not fit.
-        """
-        for table in self._tables:
-            if table.fixed_mass > table.capacity:
-                raise ValueError(
-                    f"member {table.member!r}: {table.fixed_mass / 1e3:.0f} t of ballast of"
-                    f" {table.compartment.density:g} kg/m3 do not fit into its compartment, which"
-                    f" holds {table.capacity / 1e3:.0f} t"
-                )
-        masses = {table: table.fixed_mass for table in self._tables}
-        fixed = sum((table.moments_of(m) for table, m in masses.items()), np.zeros((4, 4)))
-        variable = [table for table in self._tables if table.compartment.is_variable]
-        _require_room(variable, mass - fixed[3, 3], self._tables)
-        needed = np.append(moment, mass) - fixed[3, [0, 1, 3]]
-        masses |= zip(variable, _distributed(variable, needed), strict=True)
-        return Ballast(
-            moments=np.sum([table.moments_of(m) for table, m in masses.items()], axis=0),
-            tanks=tuple(table.tank(m) for table, m in masses.items()),
-        )
-
-
-def _require_room(
-    variable: Sequence[_TankTable], mass: float, tables: Sequence[_TankTable]
-) -> None:
-    """Raise ValueError unless the `variable` ones of all tanks can take a mass [kg]."""
-    if mass < 0:
-        names = dict.fromkeys(repr(table.member) for table in tables if table.fixed_mass)
-        raise ValueError(
-            f"the floater sinks: with the fixed ballast in {', '.join(names)}, it is"
-            f" {-mass / 1e3:.0f} t heavier than its displacement; reduce that ballast"
-        )
-    if not variable:
-        raise ValueError(
-            f"the floater needs {mass / 1e3:.0f} t of variable ballast to keep its draft, but no"
-            " member has a compartment for it"
-        )
-    if mass > (capacity := sum(table.capacity for table in variable)):
-        names = dict.fromkeys(repr(table.member) for table in variable)
-        raise ValueError(
-            f"{mass / 1e3:.0f} t of variable ballast do not fit into the compartments of"
-            f" {', '.join(names)}, which hold {capacity / 1e3:.0f} t; add compartments, or use a"
-            " denser ballast or a smaller draft"
-        )
-
-
-def _distributed(tables: Sequence[_TankTable], needed: NDArray) -> list[float]:
-    """Return the masses [kg] in tanks that have the `needed` ∫ x dm, ∫ y dm and ∫ dm.
-
-    This is a linear programme in the masses of thin layers of ballast. A layer costs its elevation,
-    so that the centre of mass is lowest. In a tank that is filled along its axis, it costs the
-    filled fraction, so that all such tanks are equally full.
-    """
-    fractions = np.linspace(0.0, 1.0, _LAYERS + 1)
-    centres, costs, limits = [], [], []
-    for table in tables:
-        layers = np.diff(table.moments_of(fractions * table.capacity)[:, 3], axis=0)
-        centre = layers / layers[:, 3:]
-        height = np.interp(fractions[1:] * table.capacity, table.moments[:, 3, 3], table.height)
-        centres.append(centre[:, [0, 1, 3]])
-        costs.append(fractions[1:] if table.compartment.along_axis else height)
-        limits.append(layers[:, 3])
-
-    # Four further variables are the unbalanced moments of either sign. Masses are relative to all.
-    scale = sum(table.capacity for table in tables)
-    unbalanced = np.array([[1, 0, 0], [-1, 0, 0], [0, 1, 0], [0, -1, 0]])
-    upper = np.append(np.concatenate(limits) / scale, [np.inf] * 4)
-    solution = scipy.optimize.linprog(
-        np.append(np.concatenate(costs), [_TRIM_PENALTY] * 4),
-        A_eq=np.concatenate([*centres, unbalanced]).T,
-        b_eq=needed / scale,
-        bounds=np.column_stack([0 * np.isinf(upper), upper]),
-    )
-    return (scale * solution.x[:-4].reshape(len(tables), -1).sum(axis=1)).tolist()
-
-
-def _inside_plates(member: Member) -> Member | None:
-    """Return the space between the wall and the end plates of a segment; None if it is solid."""
-    first, last = np.multiply(member.plated, member.wall / member.length) * [1, -1] + [0, 1]
-    if last - first < 1e-6:
-        return None
-    start, end = member.points([first, last])
-    part = member.resized(between(member.size, [first, last]))
-    return hollow(replace(part, start=start, end=end), member.wall)
+        """Return ballast of a mass [kg] with the trimming moments (2,); see `filled_tanks`."""
+        return filled_tanks(self.tanks, mass, moment)
 
 
 def _outside(member: Member, others: Sequence[Member]) -> Iterator[Member]:

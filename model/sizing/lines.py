@@ -149,6 +149,30 @@ def balanced_centre(fairleads: np.ndarray) -> np.ndarray:
     )
 
 
+def main_heading(ends: np.ndarray, centre: np.ndarray, tower: np.ndarray) -> float:
+    """Return the heading [rad] of a load that has the line nearest to the tower upwind.
+
+    `ends` (lines, 3) are the anchors or the fairleads, which surround a `centre` (2,), and `tower`
+    (2,) is the tower axis [m]. Of lines that are equally near within 1 %, the first counts. So the
+    heading turns with the floater, in whatever axes that is given.
+    """
+    distance = np.linalg.norm(ends[:, :2] - tower, axis=1)
+    x, y = centre - ends[np.argmax(distance <= 1.01 * distance.min()), :2]
+    return round(float(np.arctan2(y, x)), 12)
+
+
+def line_pull(mooring: MooringSystem, at_rest: MooringState) -> tuple[float, float]:
+    """Return the downward pull of the lines on a floater [N], and its mean elevation [m]."""
+    pulls = np.zeros(len(mooring.point_kind))
+    np.add.at(pulls, mooring.end_b, np.abs(at_rest.fairlead_vertical))
+    np.add.at(pulls, mooring.end_a, np.abs(at_rest.anchor_vertical))
+    fairleads = mooring.points["vessel"]
+    if not pulls[fairleads].any():
+        return 0.0, 0.0
+    height = np.average(mooring.position[fairleads, 2], weights=pulls[fairleads])
+    return -float(at_rest.force[2]), float(height)
+
+
 def straight_distance(
     fairleads: np.ndarray, anchor_radius: NDArray | float, depth: float
 ) -> np.ndarray:

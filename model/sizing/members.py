@@ -1,4 +1,4 @@
-"""A member as its designer describes it: between two joints, with stations and compartments.
+"""A member as its designer describes it: between two joints, with stations and ballast tanks.
 
 Positions along a member are fractions of its length from the first joint.
 
@@ -18,37 +18,10 @@ from model.conventions import about_axis
 from model.hydro.strip.shape import between
 from model.sizing.families import CYLINDER_DRAG, SQUARE_DRAG
 from model.sizing.hull import STEEL_DENSITY, Member
+from model.sizing.tanks import TankLayout
 
 SAME_POINT = 0.01  # m; stations that are closer form a step
 _ROUNDING = 1e-4  # rad; a member this close to vertical or horizontal is meant to be so
-
-
-@dataclass(frozen=True, kw_only=True)
-class Compartment:
-    """A ballast tank. Its ballast is variable unless `mass` or `fill` fixes it.
-
-    Attributes
-    ----------
-    span : (float, float)
-        Where it begins and ends along the member.
-    density : float
-        Of the ballast [kg/m³].
-    mass, fill : float, optional
-        Fixed ballast, as a mass [kg] or as a fraction of the capacity.
-    along_axis : bool
-        Whether it is filled from its beginning along the axis, and not up to a horizontal surface.
-    """
-
-    span: tuple[float, float] = (0.0, 1.0)
-    density: float
-    mass: float | None = None
-    fill: float | None = None
-    along_axis: bool = False
-
-    @property
-    def is_variable(self) -> bool:
-        """Whether the equilibrium of the floater decides its ballast."""
-        return self.mass is None and self.fill is None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -93,7 +66,7 @@ class MemberLayout:
     density: float = STEEL_DENSITY
     outfitting: float = 1.0
     bulkheads: tuple[tuple[float, float], ...] = ()
-    compartments: tuple[Compartment, ...] = ()
+    tanks: tuple[TankLayout, ...] = ()
     drag: float | None = None
     axial_drag: float | None = None
 
@@ -125,16 +98,16 @@ class MemberLayout:
             )
         if not all(0 <= position <= 1 for position, _ in self.bulkheads):
             yield "the position of a bulkhead must be a fraction of its length, from 0 to 1"
-        spans = sorted(compartment.span for compartment in self.compartments)
+        spans = sorted(tank.span for tank in self.tanks)
         for first, last in spans:
             if not 0 <= first < last <= 1:
                 yield (
-                    f"a compartment spans {first:g} to {last:g}; expected two ascending fractions"
+                    f"a tank spans {first:g} to {last:g}; expected two ascending fractions"
                     " of its length, from 0 to 1"
                 )
         for (_, end), (start, _) in pairwise(spans):
             if (end - start) * self.length > SAME_POINT:
-                yield f"two of its compartments overlap between {start:g} and {end:g}"
+                yield f"two of its tanks overlap between {start:g} and {end:g}"
 
     @property
     def length(self) -> float:

@@ -29,12 +29,15 @@ REST, RESPONSE, LIFE, VERDICT = range(4)
 LIVES = ("tower_life_utilisation", "line_life_utilisation")
 SLACK, BALLAST_RESERVE, CONTROLLER_MARGIN = "slack_utilisation", "ballast_reserve", "loop_margin"
 TOWER_FIT = "tower_fit"
+OF_STATIONS = ("tower_life_utilisation", "stress_utilisation")
+"""The criteria that also exist for each station of the tower, as "quantity:number"."""
 LINEARITY, STALL = "motion_utilisation", "stall_utilisation"
 CRITERIA = {
     "tower_life_utilisation": "Tower fatigue life",
     "line_life_utilisation": "Line fatigue life",
     "stress_utilisation": "Tower stress",
     "tension_utilisation": "Line tension",
+    "uplift_utilisation": "Anchor uplift",
     "rope_utilisation": "Rope length on the seabed",
     "offset_utilisation": "Offset",
     "heel_utilisation": "Heel",
@@ -102,7 +105,7 @@ class AnalysedDesign(Protocol):
         """Return the fatigue damage of the tower at its weakest station."""
 
     def utilisation(self, quantity: str) -> float:
-        """Return one of the `CRITERIA`."""
+        """Return one of the `CRITERIA`, or of the criteria `OF_STATIONS`."""
 
     def loop_margin(self) -> float:
         """Return the least modulus margin of the controller's speed loop."""
@@ -162,7 +165,7 @@ def _peak(dof: str) -> Getter:
 
 
 def _utilisation(quantity: str) -> Getter:
-    return lambda design, _: design.utilisation(quantity)
+    return lambda design, station: design.utilisation(f"{quantity}:{station}".rstrip(":"))
 
 
 def _slack(design: AnalysedDesign, _: str) -> float:
@@ -230,7 +233,7 @@ QUANTITIES = {
     ),
     "ballast_mass": _rest("mass of the ballast", "t", lambda d, _: d.floater.ballast_mass),
     "metacentric_height": _rest(
-        "metacentric height of platform and turbine", "m", lambda d, _: d.floater.metacentric_height
+        "metacentric height of the floater", "m", lambda d, _: d.floater.metacentric_height
     ),
     "centre_of_mass": _rest(
         "height of the platform's centre of mass", "m", lambda d, _: d.floater.body.centre[2]
@@ -392,8 +395,9 @@ class Constraint:
         A utilisation is nearly a power of each dimension, so its logarithm is nearly linear.
         """
         sign = 1.0 if self.relation == "<=" else -1.0
-        if self.quantity in CRITERIA and self.limit > 0:
-            exponent = STEEL_EXPONENT if self.quantity in LIVES else 1.0
+        name, _ = split_name(self.quantity)
+        if name in CRITERIA and self.limit > 0:
+            exponent = STEEL_EXPONENT if name in LIVES else 1.0
             return sign * np.log(self.limit / np.maximum(value, 1e-6)) / exponent
         return sign * (self.limit - np.asarray(value)) / (abs(self.limit) or 1.0)
 

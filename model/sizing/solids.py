@@ -1,6 +1,6 @@
 """Members as solids of the library manifold3d, which forms their unions and differences.
 
-The library is an optional extra, and is therefore imported where it is needed.
+Only hulls need the library, so it is imported where it is used.
 
 Theory: docs/reference/hull_design.md#members-that-overlap
 """

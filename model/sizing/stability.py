@@ -1,20 +1,21 @@
 """Intact stability: the righting moment of a hull at large angles of heel, against the wind.
 
-Source: IMO MODU Code, sections 3.2 and 3.3.1.
+Source: IMO MODU Code, sections 3.2 and 3.3.1; IMO Intact Stability Code (2008), part B, 3.1.
 
 Theory: docs/reference/design_criteria.md#intact-stability
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
-import scipy
 from numpy.typing import NDArray
 
 from model.conventions import even_angles
 from model.sizing.hull import Hull
+from model.sizing.tanks import SlackCompartment
 
 COLUMN_STABILISED, OTHER_HULLS = 1.3, 1.4  # required ratios of the areas
 _HEEL = np.radians(np.arange(0.0, 90.1, 2.0))
@@ -30,11 +31,14 @@ class IntactStability:
     Attributes
     ----------
     heel, righting, heeling : (angles,) array
-        Angle [rad], and the moments of buoyancy and of the wind [N m].
+        Angle [rad], and the moments of buoyancy and of the wind [N m]. They end at the
+        `flooding_angle`.
     direction : float
         Of the side that goes down, from +x [rad].
     limit_angle : float
         The second intercept of the two curves, or else the last angle [rad].
+    flooding_angle : float or None
+        The heel at which the first opening is immersed [rad]; None if all stay dry.
     area_ratio, required_ratio : float
         Area under the righting moment over that under the heeling moment, up to that angle;
         0 if the upright hull is unstable.
@@ -45,14 +49,28 @@ class IntactStability:
     heeling: NDArray
     direction: float
     limit_angle: float
+    flooding_angle: float | None
     area_ratio: float
     required_ratio: float
 
+    @property
+    def ends_by_flooding(self) -> bool:
+        """Whether an opening is immersed before the two curves meet again."""
+        return self.limit_angle == self.flooding_angle
+
 
 def intact_stability(
-    hull: Hull, *, volume: float, weight: float, centre_height: float, wind_moment: float
+    hull: Hull,
+    *,
+    volume: float,
+    weight: float,
+    centre_height: float,
+    wind_moment: float,
+    slack: Sequence[SlackCompartment] = (),
+    openings: NDArray | None = None,
+    gravity: float = 9.80665,
 ) -> IntactStability:
-    """Return the stability of a watertight hull about the axis with the least area ratio.
+    """Return the stability of a hull about the axis with the least area ratio.
 
     Parameters
     ----------
@@ -64,25 +82,75 @@ def intact_stability(
         Elevation of the centre of gravity, on the vertical through the centre of buoyancy [m].
     wind_moment : float
         Heeling moment on the upright floater [N m]. It falls with the cosine of the heel.
+    slack : sequence of SlackCompartment
+        Their water runs to the low side.
+    openings : (points, 3) array, optional
+        Points through which water would enter the hull [m]. Without them, it is watertight.
+    gravity : float
+        Acceleration of gravity [m/s²].
     """
     centre = np.append(hull.centre_of_buoyancy[:2], centre_height)
-    righting = weight * righting_levers(hull.surface(_CORNERS), volume, centre, _DIRECTIONS, _HEEL)
+    # The directions turn with the hull, so that the result does not depend on its axes.
+    x, y, _ = hull.fairleads[0] - centre if len(hull.fairleads) else (1.0, 0.0, 0.0)
+    directions = np.sort((np.arctan2(y, x) + _DIRECTIONS + 1e-9) % (2 * np.pi)).round(8)
+    levers, levels = _levers_and_levels(hull.surface(_CORNERS), volume, centre, directions, _HEEL)
+    righting = weight * levers
+    for water in slack:
+        # The water moves as the buoyancy of a body of the compartment's shape would.
+        shift = righting_levers(water.surface, water.volume, water.centre, directions, _HEEL)
+        righting -= gravity * water.mass * shift
     heeling = wind_moment * np.cos(_HEEL)
-    limits = np.array([_second_intercept(moments - heeling) for moments in righting])
-    areas = scipy.integrate.cumulative_trapezoid(righting, _HEEL, initial=0.0)
-    to_limit = [np.interp(limit, _HEEL, area) for limit, area in zip(limits, areas, strict=True)]
-    ratios = np.array(to_limit) / (wind_moment * np.sin(limits))
+
+    flooding = np.full(len(directions), np.inf)
+    for point in () if openings is None else openings:
+        flooding = np.minimum(flooding, _immersion_angles(point - centre, levels, directions))
+    limits = np.minimum(flooding, [_second_intercept(moments - heeling) for moments in righting])
+    areas = [_area(moments, limit) for moments, limit in zip(righting, limits, strict=True)]
+    ratios = np.maximum(areas, 0.0) / (wind_moment * np.sin(np.maximum(limits, 1e-9)))
     ratios[righting[:, 1] <= 0] = 0.0  # the righting moment must be positive from upright
     worst = int(ratios.round(4).argmin())  # the first of equivalent directions
+    heel = _up_to(min(flooding[worst], _HEEL[-1]))
     return IntactStability(
-        heel=_HEEL,
-        righting=righting[worst],
-        heeling=heeling,
-        direction=float(_DIRECTIONS[worst]),
+        heel=heel,
+        righting=np.interp(heel, _HEEL, righting[worst]),
+        heeling=wind_moment * np.cos(heel),
+        direction=float(directions[worst]),
         limit_angle=float(limits[worst]),
+        flooding_angle=float(flooding[worst]) if np.isfinite(flooding[worst]) else None,
         area_ratio=float(ratios[worst]),
         required_ratio=COLUMN_STABILISED if hull.is_column_stabilised else OTHER_HULLS,
     )
+
+
+def _up_to(limit: float) -> NDArray:
+    """Return the computed angles of heel below a limit, and the limit itself [rad]."""
+    return np.append(_HEEL[limit > _HEEL], limit)
+
+
+def _area(moments: NDArray, limit: float) -> float:
+    """Return the area under a curve of moments (angles,), from upright to a limit [rad]."""
+    heel = _up_to(limit)
+    return float(np.trapezoid(np.interp(heel, _HEEL, moments), heel))
+
+
+def _immersion_angles(point: NDArray, levels: NDArray, directions: NDArray) -> NDArray:
+    """Return the heel (directions,) [rad] at which a point meets the water; infinite if never.
+
+    The `point` (3,) and the water `levels` (directions, angles) count from the centre of gravity.
+    """
+    x, y, z = point
+    outwards = x * np.cos(directions) + y * np.sin(directions)
+    freeboard = z * np.cos(_HEEL) - np.outer(outwards, np.sin(_HEEL)) - levels
+    return np.array([0.0 if heights[0] <= 0 else _first_fall(heights) for heights in freeboard])
+
+
+def _first_fall(values: NDArray) -> float:
+    """Return the heel [rad] at which values (angles,) first fall to zero; infinite if never."""
+    (falls,) = np.nonzero((values[:-1] > 0) & (values[1:] <= 0))
+    if not len(falls):
+        return np.inf
+    around = [falls[0] + 1, falls[0]]
+    return float(np.interp(0.0, values[around], _HEEL[around]))
 
 
 def _second_intercept(surplus: NDArray) -> float:
@@ -93,11 +161,7 @@ def _second_intercept(surplus: NDArray) -> float:
     """
     if surplus[1:-1].max() <= 0:
         return float(_HEEL[1 + surplus[1:-1].argmax()])
-    (falls,) = np.nonzero((surplus[:-1] > 0) & (surplus[1:] <= 0))
-    if not len(falls):
-        return float(_HEEL[-1])
-    around = [falls[0] + 1, falls[0]]
-    return float(np.interp(0.0, surplus[around], _HEEL[around]))
+    return min(_first_fall(surplus), float(_HEEL[-1]))
 
 
 def righting_levers(
@@ -118,13 +182,21 @@ def righting_levers(
     heel : (angles,) array
         Ascending angles [rad].
     """
+    levers, _ = _levers_and_levels(surface, volume, centre, directions, heel)
+    return levers
+
+
+def _levers_and_levels(
+    surface: NDArray, volume: float, centre: NDArray, directions: NDArray, heel: NDArray
+) -> tuple[NDArray, NDArray]:
+    """Return the `righting_levers`, and the height of the water above the centre of gravity [m]."""
     corners = (surface - centre).swapaxes(0, 1)
     first, second, third = corners
     vector_area = np.cross(second - first, third - first) / 2
     towards = np.stack([np.cos(directions), np.sin(directions), 0 * directions])
     body_axis = np.array([[0.0], [0.0], [1.0]])
 
-    levers = []
+    levers, levels = [], []
     level = np.full(len(directions), -centre[2])  # of the water, above the centre of gravity
     for angle in heel:
         up = np.cos(angle) * body_axis - np.sin(angle) * towards
@@ -133,7 +205,8 @@ def righting_levers(
         level = _waterline(height, plan_area, volume, level)
         moment = _immersed_moment(level - height, corners @ horizontal)
         levers.append((plan_area * moment).sum(axis=0) / volume)
-    return np.transpose(levers)
+        levels.append(level)
+    return np.transpose(levers), np.transpose(levels)
 
 
 def _waterline(height: NDArray, plan_area: NDArray, volume: float, level: NDArray) -> NDArray:

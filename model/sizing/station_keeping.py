@@ -18,6 +18,7 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
+from model.conventions import about_axis
 from model.mooring.system import MooringSystem, mooring_state
 from model.sizing.components import COMPONENTS, likely_component
 from model.sizing.floater import has_tendons
@@ -60,7 +61,9 @@ class StationKeeping:
     steady_tension : float
         Maximum tension under the steady load [N]; for tendons, their pretension.
     offset : float
-        Mean surge under that load [m]; zero for tendons, which are evaluated at rest.
+        Mean offset under that load [m]; zero for tendons, which are evaluated at rest.
+    heading : float
+        Direction of that load [rad].
     """
 
     mooring: MooringSystem
@@ -68,6 +71,7 @@ class StationKeeping:
     sections: tuple[LineSection, ...]
     steady_tension: float
     offset: float
+    heading: float = 0.0
 
     @property
     def breaking_load(self) -> float:
@@ -86,6 +90,23 @@ class StationKeeping:
     def moved(self, shift: np.ndarray) -> StationKeeping:
         """Return the same moorings with anchors and fairleads moved by a vector (3,) [m]."""
         return replace(self, mooring=replace(self.mooring, position=self.mooring.position + shift))
+
+    def turned(self, angle: float) -> StationKeeping:
+        """Return the same moorings and their load, turned by an angle [rad] about the z axis."""
+        return replace(
+            self, mooring=turned_mooring(self.mooring, angle), heading=self.heading + angle
+        )
+
+
+def turned_points(points: NDArray, angle: float) -> NDArray:
+    """Return points (..., 3) [m] that are turned by an angle [rad] about the z axis."""
+    # Rounding keeps the points that are meant to lie on an axis exactly there.
+    return (points @ about_axis(angle, 2).T).round(8) + 0.0 if angle else points
+
+
+def turned_mooring(mooring: MooringSystem, angle: float) -> MooringSystem:
+    """Return moorings whose points are turned by an angle [rad] about the z axis."""
+    return replace(mooring, position=turned_points(mooring.position, angle))
 
 
 def chain(diameter: float) -> tuple[LineType, float]:

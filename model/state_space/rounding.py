@@ -20,16 +20,17 @@ _PROBED = np.array([0.02, 0.2, 0.7, 3.0])  # rad/s: slow drift, pitch, waves and
 _SINGLE_BITS = 24
 
 
-def with_bits(values: NDArray, bits: int) -> NDArray:
+def with_bits(values: NDArray, bits: int, axis: int | tuple[int, ...] = ()) -> NDArray:
     """Round real or complex numbers to a number of significant bits.
 
-    The result has single precision if that holds so many bits.
+    The bits are counted from the largest magnitude along any `axis`, so that the smaller values
+    there keep fewer. The result has single precision if that holds so many bits.
     """
-    if np.iscomplexobj(values):
-        return with_bits(values.real, bits) + np.complex64(1j) * with_bits(values.imag, bits)
-    _, exponent = np.frexp(values)
+    _, exponent = np.frexp(np.abs(values).max(axis=axis, keepdims=True, initial=0.0))
     rounded = _rounded(values, np.ldexp(1.0, exponent - bits))
-    return rounded.astype(np.float32) if bits <= _SINGLE_BITS else rounded
+    if bits > _SINGLE_BITS:
+        return rounded
+    return rounded.astype(np.complex64 if np.iscomplexobj(values) else np.float32)
 
 
 def with_needed_digits(form: ModalForm) -> ModalForm:

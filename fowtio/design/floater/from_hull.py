@@ -19,6 +19,7 @@ from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_co
 from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.hull_moorings import (
     can_have_legs,
+    design_heading,
     leg_length,
     leg_stiffness,
     propose_moorings,
@@ -31,12 +32,13 @@ from fowtio.design.tuning.tune import discon_path
 from fowtio.design.tuning.tune import tune as tuned
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.discon import with_gains
+from fowtio.lifetime.verdict.stability import compartment_note
 from fowtio.progress import Progress, entry_point, log
 from fowtio.study.building.model import build
 from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.site import Site, load_site
 from fowtio.study.study_file import Options, load
-from model.conventions import point_motion, weight_stiffness
+from model.conventions import about_axis, point_motion, weight_stiffness
 from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
 from model.environment.sea import shortest_period
@@ -46,7 +48,7 @@ from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
 from model.sizing.anchors import SAFETY
 from model.sizing.components import ROPES
-from model.sizing.cost import CostItem, anchor_design_load, floater_cost, tower_cost
+from model.sizing.cost import CostItem, anchor_design_load, anchor_kind, floater_cost, tower_cost
 from model.sizing.floater import MooredHull, float_hull
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.turbine.control.schedule import RotorSchedule
@@ -126,17 +128,21 @@ class NewStudy:
         """Cost items at the default prices, with anchors for the steady load."""
         return self.priced(anchor_tension=0.0)
 
-    def priced(self, anchor_tension: float) -> tuple[CostItem, ...]:
-        """Return the `cost_items` with anchors that also hold a design tension [N]."""
+    def priced(self, anchor_tension: float, anchor: str = "drag") -> tuple[CostItem, ...]:
+        """Return the `cost_items` with anchors of a kind that also hold a design tension [N]."""
         moorings = self.moorings
         capacity = max(anchor_design_load(self.platform, self.loaded_lines, SAFETY), anchor_tension)
-        floater = floater_cost(self.platform, moorings.sections, moorings.kind, capacity)
+        floater = floater_cost(
+            self.platform, moorings.sections, moorings.kind, capacity, anchor=anchor
+        )
         return (*floater, tower_cost(tube_of(self.turbine.structure.tower)))
 
     @property
     def loaded_lines(self) -> MooringState:
         """The moorings under the steady `load`."""
-        return mooring_state(self.moorings.mooring, [self.moorings.offset, 0.0, 0.0, 0.0, 0.0, 0.0])
+        moorings = self.moorings
+        offset = moorings.offset * about_axis(moorings.heading, 2)[:, 0]
+        return mooring_state(moorings.mooring, np.append(offset, np.zeros(3)))
 
     @property
     def alerts(self) -> tuple[Alert, ...]:
@@ -169,6 +175,8 @@ class NewStudy:
         """What a designer should check."""
         file = self.hull
         notes = [*file.notes, *self.mounting]
+        if self.platform.ballast.water_mass:
+            notes.append(compartment_note(self.platform.hull, self.platform.ballast))
         needed_stiffness = self._missing_yaw_stiffness
         if self.heel > _MAX_HEEL:
             notes.append(
@@ -227,9 +235,10 @@ class NewStudy:
         # This is the yaw stiffness that the delta connections (crowfeet) of the lines add.
         legs = leg_stiffness(self.moorings, self.legs)
         hydro, platform = self.hydro, self.platform
+        free_surfaces = platform.ballast.free_surface_stiffness(hydro.gravity)
         structure = replace(self.turbine.structure, platform=platform.body, gravity=hydro.gravity)
         buoyancy = platform.hull.hydrostatic_stiffness(hydro.density, hydro.gravity)
-        stiffness = buoyancy + platform.at_rest.stiffness + legs
+        stiffness = buoyancy + platform.at_rest.stiffness + free_surfaces + legs
         tower = tower_on_floater(structure, infinite_added_mass(hydro), stiffness)
         turbine = replace(self.turbine, structure=replace(structure, tower=tower))
         model = model_of(platform, hydro, turbine, options, legs)
@@ -251,26 +260,23 @@ class NewStudy:
         mass = platform_matrices(self.platform.body, self.hydro.gravity)[0]
         return mass + infinite_added_mass(self.hydro)
 
-    @property
-    def _is_symmetric(self) -> bool:
-        """Whether the tower and the centre of buoyancy lie in the plane y = 0."""
-        sideways = (
-            self.turbine.structure.reference_point[1],
-            self.platform.hull.centre_of_buoyancy[1],
-        )
-        return bool(np.abs(sideways).max() < 0.01)
-
     @cached_property
     def _missing_yaw_stiffness(self) -> float:
         """Yaw stiffness that the lines lack for stability in wind [N m/rad]."""
-        mass, stiffness = self._mass, self.platform.stiffness
-        turbines = self.turbine.in_wind  # one for each wind speed
+        # The wind has the heading of the design load, so all is expressed in axes along it.
+        to_wind = about_axis(-self.moorings.heading, 2)
+        rotation = np.kron(np.eye(2), to_wind)
+        mass, stiffness = (rotation @ m @ rotation.T for m in (self._mass, self.platform.stiffness))
+        tower_axis = to_wind @ self.turbine.structure.reference_point
+        structure = replace(self.turbine.structure, reference_point=tower_axis)
+        turbines = replace(self.turbine, structure=structure).in_wind  # one for each wind speed
+        sideways = tower_axis[1], (to_wind @ self.platform.hull.centre_of_buoyancy)[1]
         try:
             return yaw_stiffness_in_wind(
                 [mass + t.mass for t in turbines],
                 [t.damping for t in turbines],
                 [stiffness + t.stiffness for t in turbines],
-                symmetric=self._is_symmetric,
+                symmetric=bool(np.abs(sideways).max() < 0.01),
             )
         except ValueError as error:
             raise ModelError(f"{self.hull.path}: {error}") from None
@@ -362,7 +368,12 @@ def new_study(
             temporary / new.study.name,
             title=new.hull.title + ("" if coefficients == "bem" else f", {APPROXIMATE}"),
             hull_text=file.text,
-            values={"cases": cases, "hull": Path(f"hull{file.path.suffix}"), "reballast": True},
+            values={
+                "cases": cases,
+                "hull": Path(f"hull{file.path.suffix}"),
+                "reballast": True,
+                "anchors": anchor_kind(new.moorings.kind),
+            },
             sections=new.moorings.sections,
         )
         if tune:
@@ -522,9 +533,10 @@ def _proposal(
         raise ModelError(f"{path}: moorings need a water depth; give --depth")
 
     file = replace(file, bem=file.bem | {"depth": depth})
-    load = turbine.thrust + water_load(file, hull, current, wave_height)
     try:
-        moorings = propose_moorings(file, hull, turbine, load)
+        heading = design_heading(file, hull, turbine)
+        load = turbine.thrust + water_load(file, hull, current, wave_height, heading)
+        moorings = propose_moorings(file, hull, turbine, load, heading)
         floater = float_hull(hull, turbine.mass, moorings.mooring)
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None

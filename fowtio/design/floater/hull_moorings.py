@@ -11,7 +11,7 @@ from fowtio.errors import ModelError
 from fowtio.study.hull.file import HullFile, stated_line
 from model.mooring.system import mooring_state
 from model.sizing.hull import Hull
-from model.sizing.lines import balanced_centre, spread_mooring
+from model.sizing.lines import balanced_centre, main_heading, spread_mooring
 from model.sizing.rope_moorings import PRETENSION, SYSTEMS, rope_mooring
 from model.sizing.station_keeping import (
     StationKeeping,
@@ -19,16 +19,36 @@ from model.sizing.station_keeping import (
     existing_mooring,
     given_mooring,
     tendon_mooring,
+    turned_mooring,
+    turned_points,
 )
 
 
-def water_load(file: HullFile, hull: Hull, current: float, height: float) -> float:
+def design_heading(file: HullFile, hull: Hull, turbine: Turbine) -> float:
+    """Return the heading [rad] of the design load, which has the line nearest to the tower upwind.
+
+    Raises
+    ------
+    ValueError
+        The hull has no fairleads that surround it.
+    """
+    if not len(hull.fairleads):
+        raise ValueError("the hull has no moorings; name its fairleads")
+    tower = turbine.structure.reference_point[:2]
+    if file.lines is None:
+        return main_heading(hull.fairleads, balanced_centre(hull.fairleads)[:2], tower)
+    system = file.lines.system
+    anchors = system.position[system.points["fixed"]]
+    return main_heading(anchors, hull.fairleads[:, :2].mean(axis=0), tower)
+
+
+def water_load(file: HullFile, hull: Hull, current: float, height: float, heading: float) -> float:
     """Return the steady force [N] of a current [m/s] and of waves of a significant height [m].
 
     The waves are taken as short, so that each column reflects them: 2/3 ρ g a ζ² (Havelock 1940).
     """
     density, gravity = file.bem["density"], file.bem["gravity"]
-    drag = sum(member.drag_area for member in hull.wetted)
+    drag = sum(member.drag_area(heading) for member in hull.wetted)
     # The mean square of the wave amplitude ζ is Hs² / 8.
     drift = sum(
         density * gravity * radius * height**2 / 12 for *_, radius in hull.waterline_circles
@@ -36,17 +56,26 @@ def water_load(file: HullFile, hull: Hull, current: float, height: float) -> flo
     return float(density / 2 * drag * current**2 + drift)
 
 
-def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) -> StationKeeping:
-    """Return lines or tendons that hold a steady load [N]; raise ValueError if none do."""
+def propose_moorings(
+    file: HullFile, hull: Hull, turbine: Turbine, load: float, heading: float
+) -> StationKeeping:
+    """Return lines or tendons that hold a steady load [N] with a heading [rad].
+
+    Raises
+    ------
+    ValueError
+        No lines hold the load.
+    """
+    # The rules for the lines assume a load along +x, so they see the floater turned.
     if file.lines is not None:
         system = replace(file.lines.system, **file.water)
-        return existing_mooring(system, file.lines.sections, load)
-    if not len(hull.fairleads):
-        raise ValueError("the hull has no moorings; name its fairleads")
+        given = existing_mooring(turned_mooring(system, -heading), file.lines.sections, load)
+        return replace(given, mooring=system, heading=heading)
     _require_applicable(file.mooring, hull)
-    # The rules for the lines assume that these balance each other about the origin.
+    # They also assume that the lines balance each other about the origin.
     centre = balanced_centre(hull.fairleads)
-    return _centred_moorings(file, hull, hull.fairleads - centre, turbine, load).moved(centre)
+    fairleads = turned_points(hull.fairleads - centre, -heading)
+    return _centred_moorings(file, hull, fairleads, turbine, load).turned(heading).moved(centre)
 
 
 def _centred_moorings(

@@ -45,9 +45,10 @@ def model_of(
     members = morison_members(drag_cylinders(floater.hull))
     mooring, _ = with_line_dynamics(floater.mooring, options.line_dynamics)
     additional = None
-    if legs is not None and legs.any():
-        no_force, no_damping = np.zeros(6), 0 * legs
-        additional = additional_contribution(no_force, legs, no_damping, "mooring legs")
+    stiffness = floater.ballast.free_surface_stiffness(hydro.gravity)
+    if (stiffness := stiffness if legs is None else stiffness + legs).any():
+        source = "free surfaces and mooring legs"
+        additional = additional_contribution(np.zeros(6), stiffness, np.zeros((6, 6)), source)
     surface = None
     if has_surface_drag(options):
         surface = surface_drag(members, hydro.density, hydro.gravity, hydro.depth)

@@ -13,7 +13,7 @@ from fowtio.errors import FowtioError
 from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
 from model.sizing.cost import total_cost
-from model.sizing.hull import Tank
+from model.sizing.tanks import Tank
 
 FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp", "members")
 _TANK_UNITS = {"density": "kg/m3", "mass": "kg", "capacity": "kg", "level": "m", "centre": "m"}
@@ -66,12 +66,13 @@ def new_document(new: NewStudy) -> Document:
 
 
 def _tank_rows(tanks: Sequence[Tank]) -> list[Rows]:
-    """Return the block that lists the ballast of each compartment; none without compartments."""
+    """Return the block that lists the ballast of each tank; none without named tanks."""
     rows = [
         (
             tank.member,
             f"{tank.mass / 1e3:.0f} t {'variable' if tank.is_variable else 'fixed'} of"
-            f" {tank.density:g} kg/m3, {100 * tank.mass / tank.capacity:.0f} % full",
+            f" {tank.density:g} kg/m3, {100 * tank.mass / tank.capacity:.0f} % full"
+            + (f", slack in {tank.slack} of {tank.compartments}" if tank.slack else ""),
         )
         for tank in tanks
     ]
@@ -106,6 +107,8 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
             "m",
         ),
     ]
+    solid = platform.solid_metacentric_height
+    solid_rows = [("solid_metacentric_height", "the same if the ballast were solid", solid, "m")]
     concrete = platform.hull.concrete_mass / 1e3
     rows = (
         ("displaced_volume", "displaced volume", platform.hull.volume, "m3"),
@@ -124,6 +127,7 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
             platform.metacentric_height,
             "m",
         ),
+        *(solid_rows if platform.ballast.slack else ()),
         ("thrust", "maximum thrust", new.turbine.thrust / 1e3, "kN"),
         ("heel", "heel at maximum thrust", np.degrees(new.heel), "deg"),
         ("load", "design load (thrust, current, drift)", new.load / 1e3, "kN"),

@@ -89,7 +89,8 @@ class HullVariants:
 
     def cost(self, values: Mapping[str, float], anchor_tension: float) -> float:
         """Return its cost at the default prices [EUR], with anchors for a design tension [N]."""
-        return total_cost(self._proposal(values).priced(anchor_tension))
+        anchor = self.study.design_basis.get("anchors", "drag")
+        return total_cost(self._proposal(values).priced(anchor_tension, anchor))
 
     def _proposal(self, values: Mapping[str, float]) -> NewStudy:
         changes = {self.names[name]: float(value) for name, value in values.items()}

@@ -97,6 +97,8 @@ def _loads_command(study: OptimisationStudy, design: Path) -> str:
         words += ["--site", site.path.stem if is_bundled else str(site.path)]
     if study.dlcs:
         words += ["--dlc", ",".join(study.dlcs)]
+    if study.bins != OptimisationStudy.bins:
+        words += ["--bins", *(f"{width:g}" for width in study.bins)]
     if study.section:
         words += ["--diameter", str(study.section[0]), "--wall", str(study.section[1])]
     return f"to repeat the verdict: {shlex.join(words)}"

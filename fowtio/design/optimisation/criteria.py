@@ -9,7 +9,8 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import solve_operating_points
-from fowtio.lifetime.directions import turned
+from fowtio.lifetime.directions import Directions
+from fowtio.lifetime.fatigue.samples import fatigue_samples
 from fowtio.lifetime.load_cases import NORMAL, dominant_sea, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.verdict import bounds
@@ -18,13 +19,13 @@ from fowtio.lifetime.verdict.deficits import DEFICITS
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.results.checks.results import LARGE_ANGLE, LARGE_OFFSET, slack_ratios
 from model.loads.resultants import HEEL, OFFSET
-from model.sizing.quantities import CRITERIA, LINEARITY, LIVES, SLACK, STALL
+from model.sizing.quantities import CRITERIA, LINEARITY, LIVES, OF_STATIONS, SLACK, STALL
 from model.turbine.structure.tower import TOWER_MODES
 
 (_LARGE_MOTIONS,) = (deficit for deficit in DEFICITS if "large_motion" in deficit.codes)
 _USUAL_DAMPING = 0.02  # the scale of a damping ratio as a utilisation
 _FEW = 8  # load cases; a search solves so few in full
-_WIND_RANGES = 3  # each has one fatigue load case
+_WIND_RANGES = 3  # each has one fatigue load case in the first search
 _CRITICAL = 0.85  # utilisation from which the governing load case joins the search
 
 
@@ -39,11 +40,17 @@ class SearchBasis:
         was verified.
     is_complete : bool
         Whether these are all load cases.
+    heading : float
+        The main direction of the verdict [rad].
+    is_coarse : bool
+        Whether the factors are those of a coarse verdict.
     """
 
     cases: tuple[LoadCase, ...]
     factors: Mapping[str, float] = field(default_factory=dict)
     is_complete: bool = False
+    heading: float = 0.0
+    is_coarse: bool = False
 
 
 def utilisations(loads: FatigueStudy, *, smooth: bool = False) -> dict[str, float]:
@@ -63,7 +70,23 @@ def utilisations(loads: FatigueStudy, *, smooth: bool = False) -> dict[str, floa
             found[name] = at_most or row.utilisation / loads.coverage
         else:
             found[name] = row.nearness or max(row.utilisation, found.get(name, 0.0))
+    found |= _of_stations(loads, found)
     return found | {STALL: float(np.exp(-_stalled_damping(loads.loads) / _USUAL_DAMPING))}
+
+
+def _of_stations(loads: FatigueStudy, of_tower: Mapping[str, float]) -> dict[str, float]:
+    """Return the utilisations of each station, scaled so that the worst has that `of_tower`.
+
+    The worst station changes with the design, so only those of single stations have smooth slopes.
+    """
+    damage = [station.damage.total.max() for station in loads.stations]
+    stress = [station.stress_utilisation for station in loads.stations]
+    return {
+        f"{name}:{number}": of_tower[name] * value / max(values)
+        for name, values in zip(OF_STATIONS, (damage, stress), strict=True)
+        if name in of_tower and max(values)
+        for number, value in enumerate(values, start=1)
+    }
 
 
 def _stalled_damping(table: LoadTable) -> float:
@@ -104,31 +127,36 @@ def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
 
 
 def first_basis(
-    cases: Sequence[LoadCase], rated_wind: float, headings: Sequence[float] = ()
+    cases: Sequence[LoadCase], rated_wind: float, directions: Directions
 ) -> SearchBasis:
-    """Choose load cases before any is solved: for fatigue, at the largest thrust, and storms.
+    """Choose load cases before any is solved: for fatigue, at the largest thrust, and storms."""
+    cases = directions.in_main(cases)
+    severe = [case for case in cases if case.safety and not (case.shutdown or case.hours)]
+    at_rated = sorted(
+        filter(produces_power, severe),
+        key=lambda case: (abs(case.wind_speed - rated_wind), -case.wave_height),
+    )[:1]
+    # A line lies upwind, so the next heading is between two, where the offset is largest.
+    repeats = [directions.repeated(case, h) for case in at_rated for h in directions.further[:1]]
+    if len(cases) <= _FEW:
+        if any(case.safety for case in cases):  # the verdict would solve the others again
+            cases = list(map(for_extremes, cases))
+        is_complete = not directions.further
+        return SearchBasis(
+            cases=(*cases, *repeats), is_complete=is_complete, heading=directions.main
+        )
 
-    `headings` [rad] are those in which the verdict repeats its governing load cases.
-    """
-    if len(cases) <= _FEW and not headings:
-        return SearchBasis(cases=tuple(cases), is_complete=True)
     # The damage grows at least with the cube of the wind speed, wave height and wave steepness.
     conditions = [
         (c.wind_speed, c.wave_height, c.wave_height / (dominant_sea(c).peak_period or np.inf) ** 2)
         for c in cases
     ]
     hours = np.array([[case.hours] for case in cases])
-    chosen = _fatigue_cases(cases, hours * np.power(conditions, 3))
-
-    severe = [case for case in cases if case.safety and not (case.shutdown or case.hours)]
-    if operating := list(filter(produces_power, severe)):
-        rated = min(operating, key=lambda c: (abs(c.wind_speed - rated_wind), -c.wave_height))
-        # If a line lies upwind, the next heading is between two, where the offset is largest.
-        chosen += [rated, *(turned(rated, heading) for heading in headings[:1])]
+    chosen = [*_fatigue_cases(cases, hours * np.power(conditions, 3)), *at_rated, *repeats]
     # The blades stall differently at the two ends of the range of yaw errors.
     for ordered in (severe, severe[::-1]) if severe else ():
         chosen.append(max(ordered, key=lambda case: (case.wave_height, case.safety >= NORMAL)))
-    return SearchBasis(cases=tuple(dict.fromkeys(chosen)))
+    return SearchBasis(cases=tuple(dict.fromkeys(chosen)), heading=directions.main)
 
 
 def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
@@ -136,10 +164,12 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
     if basis.is_complete:
         return replace(basis, factors={})
     table = loads.loads
-    damages = [loads.tower, *(line.damage for line in loads.lines)]
-    worst_line = max(damages[1:], key=lambda damage: damage.total.max(), default=loads.tower)
-    damage = np.column_stack([d.by_case[:, d.total.argmax()] for d in (loads.tower, worst_line)])
-    fatigue = _fatigue_cases(table.cases, damage)
+    damages = [loads.tower]
+    if loads.lines:
+        damages.append(max(loads.lines, key=lambda line: line.largest).damage)
+    samples = fatigue_samples(table.cases, damages)
+    # With a safety factor they have extremes too, so that none is solved a second time.
+    fatigue = [replace(for_extremes(table.cases[k]), hours=hours) for k, hours in samples.items()]
 
     # A shutdown takes too long for every design, so a factor stands for it.
     is_stationary = np.array([not case.shutdown for case in table.cases])
@@ -151,10 +181,13 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
     if loads.moorings and loads.moorings.anchors:  # their design tension enters the cost
         case = max(loads.moorings.anchors, key=lambda anchor: anchor.tension).case
         governing += [] if case.shutdown else [case]
+    if (uplift := loads.criteria.get("Anchor uplift")) and (uplift.nearness or 0.0) > _CRITICAL:
+        governing += [uplift.case] if uplift.case and not uplift.case.shutdown else []
     failed = curable_failures(loads)[:1]
     earlier = [case for case in basis.cases if not case.hours]
     by_name = {c.name: replace(for_extremes(c), hours=0.0) for c in (*earlier, *governing, *failed)}
-    return SearchBasis(cases=tuple((by_name | {case.name: case for case in fatigue}).values()))
+    cases = tuple((by_name | {case.name: case for case in fatigue}).values())
+    return SearchBasis(cases=cases, heading=loads.directions.main)
 
 
 def curable_failures(loads: FatigueStudy) -> list[LoadCase]:

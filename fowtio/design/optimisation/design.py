@@ -42,7 +42,14 @@ from model.loads.sections import ExtraOutputs
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
-from model.sizing.cost import CostItem, anchor_design_load, floater_cost, total_cost, tower_cost
+from model.sizing.cost import (
+    CostItem,
+    anchor_design_load,
+    anchor_kind,
+    floater_cost,
+    total_cost,
+    tower_cost,
+)
 from model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
 from model.sizing.floater import MooredHull
 from model.sizing.quantities import STALL, quantity_value
@@ -71,6 +78,10 @@ class Foundation:
     sections: tuple[LineSection, ...]
     model: Callable[[Options], Model]
     proposal: NewStudy | None = None
+
+    def anchors(self, study: OptimisationStudy) -> str | None:
+        """Return the kind of its anchors; None for a design of the thesis, with its own rules."""
+        return anchor_kind(self.line_kind, study.cost.anchor) if self.proposal else None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -138,7 +149,10 @@ class Design:
     @cached_property
     def lifetime(self) -> FatigueStudy:
         """What `fowtio loads` gives in the load cases of the `basis`."""
-        return fatigue_study(self._with_study, settings=fatigue_settings(self.study))
+        # These load cases already have the directions that stand for all.
+        anchors = self.foundation.anchors(self.study)
+        settings = replace(fatigue_settings(self.study), directions="given", anchors=anchors)
+        return fatigue_study(self._with_study.trimmed_for(self.basis.heading), settings=settings)
 
     @cached_property
     def _utilisations(self) -> dict[str, float]:
@@ -168,6 +182,9 @@ class Design:
 
     def value(self, quantity: str) -> float:
         """Return "quantity" or "quantity:case" in the unit of the reports, with any factor."""
+        # Each station of the tower has its own factor.
+        if stations := [name for name in self.basis.factors if name.startswith(f"{quantity}:")]:
+            return max(map(self.value, stations))
         is_exact = quantity == "cost" and self.verified_loads is not None
         factor = 1.0 if is_exact else self.basis.factors.get(quantity, 1.0)
         return factor * quantity_value(self, quantity)

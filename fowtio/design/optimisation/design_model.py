@@ -110,6 +110,10 @@ class DesignModel(ABC):
         """Those that hold beside the constraints of the optimisation file."""
         return ()
 
+    def parts_of(self, constraint: Constraint) -> tuple[Constraint, ...]:
+        """Return constraints with smooth slopes that all hold exactly if a given one holds."""
+        return (constraint,)
+
     @cached_property
     def digest(self) -> str:
         """Digest of everything on which the quantities of a design depend."""
@@ -153,6 +157,8 @@ class DesignModel(ABC):
         study = f"{name}.fowt"
         with atomic_folder(folder) as temporary:
             values = self._study_values(temporary)
+            if anchors := foundation.anchors(self.study):
+                values["anchors"] = anchors
             write_study(
                 model,
                 hull,

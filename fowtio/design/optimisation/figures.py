@@ -79,7 +79,7 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
                 Curve(x=generations, y=values[rows], label=text, **line_style(2 * k))
             )
 
-    step = "Design" if result.stages[name].stage.method == "cobyla" else "Generation"
+    step = "Design" if result.stages[name].stage.method == "slopes" else "Generation"
     count = max(len(archive.generations), 2)
     steps = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label=step)
     panels = [

@@ -25,14 +25,15 @@ from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.design.tuning.tune import Targets
 from fowtio.lazy import joblib
-from fowtio.lifetime.design_cases import site_load_cases
-from fowtio.lifetime.directions import further_headings
+from fowtio.lifetime.design_cases import BinWidths, site_load_cases
+from fowtio.lifetime.directions import directions_of
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.load_cases import NORMAL, produces_power
 from fowtio.study.design_physics import has_slow_drift
 from fowtio.study.hull.file import changed_hull
 from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings
+from model.loads.tower_profile import evaluated_stations
 from model.reuse import cached_property
 from model.sizing.floater import has_tendons
 from model.sizing.hull import Hull
@@ -41,6 +42,7 @@ from model.sizing.quantities import (
     CONTROLLER_MARGIN,
     LINEARITY,
     LIVES,
+    OF_STATIONS,
     SLACK,
     STALL,
     TOWER_FIT,
@@ -105,11 +107,14 @@ class HullFileDesigns(DesignModel):
             return self.verified_basis
         model = self._reference[1].model(self.options)
         cases = self.design_cases(model)
-        headings = further_headings(model, self.study.site, cases)
-        return first_basis(cases, self.turbine.rated_wind, headings)
+        directions = directions_of(model, self.study.site, cases, self.study.directions)
+        return first_basis(cases, self.turbine.rated_wind, directions)
 
-    def design_cases(self, model: Model) -> tuple[LoadCase, ...]:
-        """Return all load cases of the verdict: those of the site, or else those of the study."""
+    def design_cases(self, model: Model, *, coarse: bool = False) -> tuple[LoadCase, ...]:
+        """Return all load cases of the verdict: those of the site, or else those of the study.
+
+        A `coarse` verdict has wider bins of the site's conditions.
+        """
         study = self.study
         listed = tuple(study.named_cases.values())
         if study.site is None:
@@ -117,7 +122,10 @@ class HullFileDesigns(DesignModel):
         # The rows of the file count for the extremes, by default with the normal safety factor.
         rows = (case for case in listed if case.line)
         further = (replace(c, hours=0.0, safety=c.safety if c.safety > 1 else NORMAL) for c in rows)
-        return (*site_load_cases(study.site, model=model, design_cases=study.dlcs), *further)
+        bins = BinWidths(*study.bins)
+        bins = bins.widened() if coarse else bins
+        of_site = site_load_cases(study.site, model=model, design_cases=study.dlcs, bins=bins)
+        return (*of_site, *further)
 
     @property
     def constraints(self) -> tuple[Constraint, ...]:
@@ -134,6 +142,7 @@ class HullFileDesigns(DesignModel):
             **dict.fromkeys(LIVES, has_life),
             **dict.fromkeys(("stress_utilisation", "tension_utilisation", SLACK, LINEARITY), True),
             STALL: any(case.parked for case in basis.cases),
+            "uplift_utilisation": self._reference[1].anchors(study) == "drag",
             "rope_utilisation": any(s.kind == "polyester" for s in self._reference[1].sections),
             "offset_utilisation": study.limits.offset_limit,
             "heel_utilisation": study.limits.heel_limit,
@@ -148,9 +157,20 @@ class HullFileDesigns(DesignModel):
 
         def criterion(name: str) -> Constraint:
             reserve = _LIFE_RESERVE if name in LIVES else _EXTREME_RESERVE
+            if basis.is_coarse:  # the wide bins add an error of their own
+                reserve *= 2
             return Constraint(quantity=name, relation="<=", limit=1.0 if is_exact else 1 - reserve)
 
         return (*(criterion(name) for name in applies if applies[name]), *always)
+
+    def parts_of(self, constraint: Constraint) -> tuple[Constraint, ...]:
+        """Return a constraint on the whole tower as one on each station, and any other as it is."""
+        if constraint.quantity not in OF_STATIONS:
+            return (constraint,)
+        proposal = self._reference[1].proposal
+        assert proposal is not None
+        numbers = range(1, len(evaluated_stations(proposal.turbine.structure.tower)) + 1)
+        return tuple(replace(constraint, quantity=f"{constraint.quantity}:{k}") for k in numbers)
 
     def obstacles(self) -> Iterator[str]:
         """Yield the reasons why no design can pass, whatever its dimensions."""

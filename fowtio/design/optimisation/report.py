@@ -58,6 +58,8 @@ _UNITS = {
     "objective": "that of the stage's objective",
     "cost_items": "EUR",
     "quantity": "that of its cost item",
+    "price": "EUR per unit of its cost item",
+    "share": "-",
     "seconds": "s",
     "step": "steps of the grid",
 }
@@ -77,7 +79,8 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         outcomes = [outcome_statement(result, findings, name) for name in result.stages]
         lead = list(map("{} {}".format, lead, outcomes))
         for name, shown in findings.shown.items():
-            summary += [_verdict_table(name, shown), next_steps(shown.loads)]
+            directions = shown.loads.directions.statement(shown.loads.loads.all_cases)
+            summary += [_verdict_table(name, shown), directions, next_steps(shown.loads)]
     return Document(
         name="optimisation",
         title=result.study.title,
@@ -302,11 +305,20 @@ def _checked(design: Design) -> dict[str, float]:
 
 
 def _cost(shown: Shown) -> dict[str, dict]:
-    """Return the cost of each item, and how much of it is bought."""
+    """Return the cost of each item, and how much of it is bought at what price."""
     account = shown.analysed.cost_items
+    total = sum(item.cost for item in account)
     return {
         "cost_items": {i.name: i.cost for i in account},
-        "cost_quantities": {i.name: {"quantity": i.quantity, "unit": i.unit} for i in account},
+        "cost_quantities": {
+            i.name: {
+                "quantity": i.quantity,
+                "unit": i.unit,
+                "price": i.price,
+                "share": i.cost / total,
+            }
+            for i in account
+        },
     }
 
 

@@ -22,7 +22,8 @@ from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
-from fowtio.design.optimisation.search import descend, pareto_front, polish, polish_front, search
+from fowtio.design.optimisation.search import pareto_front, polish, polish_front, search
+from fowtio.design.optimisation.slopes import Slopes, descend
 from fowtio.design.optimisation.verification import Verification, tuned_study, verify
 from fowtio.errors import CheckError, ModelError
 from fowtio.lazy import joblib
@@ -33,7 +34,7 @@ from model.sizing.quantities import CRITERIA, LIFE, QUANTITIES, TOWER_FIT, Const
 from model.sizing.space import DesignSpace
 
 MAX_PICKS = 12
-_FIRST_STEP, _LATER_STEP = 0.2, 0.06  # of the ranges, in the first round and in the others
+_FIRST_STEP, _LATER_STEP = 0.4, 0.15  # of the ranges, in the first round and in the others
 _ROOM = 0.04  # relative change of a load that is worth another search
 
 
@@ -59,6 +60,8 @@ class StageResult:
         The verdict of the `shown` design in all load cases; None without a hull file.
     rounds : tuple of StageResult
         All searches of this stage with their verifications, of which this is the best.
+    slopes : mapping or None
+        Those with which a local search has ended.
     """
 
     stage: Stage
@@ -73,6 +76,7 @@ class StageResult:
     model: DesignModel
     verification: Verification | None = None
     rounds: tuple[StageResult, ...] = ()
+    slopes: Slopes | None = None
 
     @property
     def optimum(self) -> np.ndarray | None:
@@ -100,8 +104,10 @@ class StageResult:
 
     @property
     def passes(self) -> bool:
-        """Whether that design keeps the constraints of the file, and passes any verification."""
-        return self.verification is None or (self.verification.passes and not self.violations)
+        """Whether that design keeps the constraints of the file, and passes any full verdict."""
+        if self.verification is None:
+            return True
+        return self.verification.passes and not (self.verification.is_coarse or self.violations)
 
     @property
     def violations(self) -> list[str]:
@@ -272,7 +278,7 @@ def _scratch() -> TemporaryDirectory:
 
 def _budget(stage: Stage, space: DesignSpace, number: int = 1) -> int:
     """Return how many designs a descent tries in a round."""
-    return stage.designs or 6 + (4 if number == 1 else 2) * len(space.variables)
+    return stage.designs or 6 + (3 if number == 1 else 1) * len(space.variables)
 
 
 def _history_name(stage: Stage, number: int) -> str:
@@ -297,61 +303,93 @@ class _Searches:
         return 1 if self.mapper is map else max(joblib.effective_n_jobs(None), joblib.cpu_count())
 
     def verified(self, model: HullFileDesigns, start: np.ndarray) -> StageResult:
-        """Search and verify in turns; return the best round that passes, or else the last."""
-        rounds = [self._verified_round(model, start, number=1)]
+        """Search and verify in turns; return the best round that passes, or else the last.
+
+        At a site, a coarse verdict corrects the first search. The full one is made for the winner.
+        """
+        is_coarse = model.study.site is not None and model.study.rounds > 1
+        with prefixed("round 1"):
+            # Gains that were tuned for the starting design stay while they have margin.
+            retune = model.targets is None
+            first = self._judged(self.one_round(model, start), model, retune, coarse=is_coarse)
+            if first.verification and is_coarse and not _needs_another([first]):
+                first = self._judged(first, first.verification.study.designs)
+        rounds = [first]
         while _needs_another(rounds) and (check := (last := rounds[-1]).verification):
+            number = len(rounds) + 1
             try:
-                with silenced():
-                    model = check.corrected_designs()
-                start = last.archive.indices[last.shown]
-                rounds.append(self._verified_round(model, start, len(rounds) + 1))
+                with prefixed(f"round {number}"):
+                    with silenced():
+                        model = check.corrected_designs()
+                    start = last.archive.indices[last.shown]
+                    rounds.append(self._judged(self.one_round(model, start, number, last), model))
             except (CheckError, ModelError) as error:  # the earlier rounds keep their results
                 log.warning(f"The search cannot continue: {error}")
+                if check.is_coarse:
+                    rounds[-1] = self._judged(last, check.study.designs)
                 break
         objective = self.stage.objectives[0]
         passing = (result for result in rounds if result.passes)
         best = min(passing, key=lambda result: result.value(objective), default=None)
         return replace(best or rounds[-1], rounds=tuple(rounds))
 
-    def _verified_round(
-        self, model: HullFileDesigns, start: np.ndarray, number: int
+    def _judged(
+        self,
+        result: StageResult,
+        model: HullFileDesigns,
+        retune: bool = False,
+        coarse: bool = False,
     ) -> StageResult:
+        """Return the result of a search with the verdict of its winner."""
         assert self.history is not None
-        with prefixed(f"round {number}"):
-            result = self.one_round(model, start, number)
-            winner = result.archive.designs[result.shown]
-            names = ["cost", TOWER_FIT, *(constraint.quantity for constraint in self.constraints)]
-            # Gains that were tuned for the start or an earlier winner stay while they have margin.
-            retune = number == 1 and model.targets is None
-            check = verify(model, self.stage.name, winner, self.history, names, retune=retune)
-            result = replace(result, verification=check)
-            objective, verdict = self.stage.objectives[0], check.verdict
-            value = result.value(objective)
-            log.log(RESULT, f"{objective} {value:.4g}. {verdict.title} {verdict.reason}")
+        winner = result.archive.designs[result.shown]
+        names = ["cost", TOWER_FIT, *(constraint.quantity for constraint in self.constraints)]
+        check = verify(
+            model, self.stage.name, winner, self.history, names, retune=retune, coarse=coarse
+        )
+        result = replace(result, verification=check)
+        objective, verdict = self.stage.objectives[0], check.verdict
+        text = f"{objective} {result.value(objective):.4g}. {verdict.title} {verdict.reason}"
+        log.log(RESULT, f"coarse verdict: {text}" if coarse else text)
         return result
 
-    def one_round(self, model: DesignModel, start: np.ndarray, number: int = 1) -> StageResult:
-        """Search the space from the grid indices `start`."""
+    def one_round(
+        self,
+        model: DesignModel,
+        start: np.ndarray,
+        number: int = 1,
+        last: StageResult | None = None,
+    ) -> StageResult:
+        """Search the space from the grid indices `start`, with the slopes of the `last` round."""
         began, stage, space = time.perf_counter(), self.stage, self.space
         constraints = (*self.constraints, *model.constraints)
-        names = [*stage.objectives, *(c.quantity for c in constraints)]
+        is_local = stage.method == "slopes"
+        parts = [part for c in constraints for part in model.parts_of(c)] if is_local else []
+        names = [*stage.objectives, *(c.quantity for c in (*constraints, *parts))]
         names = list(dict.fromkeys([*names, *shown_quantities(model.study)]))
-        is_local = stage.method == "cobyla"
         archive = Archive(
             space=space,
             names=tuple(names),
             evaluate=lambda x: evaluate(model, x, names, constraints, self.mapper, is_local),
-            part=model.effort.chunk * self._workers,
+            part=None if is_local else model.effort.chunk * self._workers,
             digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
             path=self.history and path_inside(self.history, _history_name(stage, number)),
             replaces_other=number > 1,  # a longer first round has another winner
         )
         if known := len(archive.violation):
             log.info(f"{known} designs known")
+        slopes = last.slopes if last else None
         if is_local:
+            # A winner that has failed the full verdict is only repaired. The farther the next one
+            # lies from it, the less accurate are the corrections that this verdict has given.
+            repairs = bool(
+                last and last.verification and not (last.verification.is_coarse or last.passes)
+            )
             step = _FIRST_STEP if number == 1 else _LATER_STEP
             budget = _budget(stage, space, number)
-            descend(archive, stage.objectives[0], constraints, start, step, budget)
+            slopes = descend(
+                archive, stage.objectives[0], parts, start, step, budget, slopes, repairs=repairs
+            )
         else:
             log.info(f"{space.size:,} designs in its space")
             search(
@@ -365,7 +403,10 @@ class _Searches:
                 seed=stage.seed,
                 start=start if model.effort.starts_at_reference else None,
             )
-        return _result(stage, constraints, archive, model, self.done, self.reference_values, began)
+        result = _result(
+            stage, constraints, archive, model, self.done, self.reference_values, began
+        )
+        return replace(result, slopes=slopes)
 
 
 def _needs_another(rounds: Sequence[StageResult]) -> bool:
@@ -376,13 +417,17 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
     if len(rounds) + any(result.passes for result in rounds) >= last.model.study.rounds:
         return False
     before = rounds[-2].verification if len(rounds) > 1 else None
-    if before and np.array_equal(before.dimensions, last.verification.dimensions):
+    if (
+        before
+        and not before.is_coarse
+        and np.array_equal(before.dimensions, last.verification.dimensions)
+    ):
         return False  # the search has already been corrected for this design
     verified = last.verification.values
     criteria = [c for c in last.constraints if c.quantity in verified]
     expected = np.array([c.slack(last.archive.value(c.quantity, last.shown)) for c in criteria])
     found = np.array([c.slack(verified[c.quantity]) for c in criteria])
-    if last.passes:  # an active constraint was too severe
+    if last.verification.passes and not last.violations:  # an active constraint was too severe
         return bool(((expected < _ROOM / 2) & (found > _ROOM)).any())
     if not last.archive.feasible[last.shown]:  # it nearly passes, or the search was too severe
         return len(found) > 0 and min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
@@ -423,7 +468,7 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
                 )
         if not stage.space.startswith("reduced:"):
             space = model.space(stage.space)
-            sizes[stage.name] = _budget(stage, space) if stage.method == "cobyla" else space.size
+            sizes[stage.name] = _budget(stage, space) if stage.method == "slopes" else space.size
         done.append(stage.name)
     return sizes
 
@@ -603,7 +648,7 @@ def stage_digest(stage: Stage, space: DesignSpace, constraints: Sequence[Constra
 
     The population is excluded, so that a search can continue with more generations.
     """
-    is_local = stage.method == "cobyla"  # it also needs all quantities of infeasible designs
+    is_local = stage.method == "slopes"  # it also needs all quantities of infeasible designs
     return hashlib.sha256(
         repr(
             (stage.objectives, space.variables, sorted(space.fixed.items()), constraints, is_local)

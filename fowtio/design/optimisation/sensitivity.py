@@ -133,7 +133,7 @@ def findings_of(result: OptimisationResult) -> Findings:
         shown[name] = Shown(
             label=f"{name}, {kind}", analysed=design, verification=stage.verification
         )
-        if stage.best is not None and is_feasible and stage.stage.method != "cobyla":
+        if stage.best is not None and is_feasible and stage.stage.method != "slopes":
             log.info(f"varying each variable about the optimum of stage {name}")
             stage_sensitivities[name] = sensitivities(result, name)
     return Findings(reference=reference, shown=shown, sensitivities=stage_sensitivities)

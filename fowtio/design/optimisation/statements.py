@@ -19,6 +19,8 @@ from fowtio.design.optimisation.tables import (
     percent,
     variable_label,
 )
+from fowtio.lifetime.verdict.stability import stability_assumptions
+from model.sizing.cost import CostItem, total_cost
 from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, TOWER_FIT, level_of, split_name
 
 OF_THESIS = (
@@ -46,6 +48,7 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
     cost, start = findings.shown[name].analysed.value("cost"), result.reference_values["cost"]
     text = f"The design costs {cost:.3f} M€, against {start:.3f} M€ of the starting design"
     text += f" ({signed(percent(cost, start))})."
+    text += f" {_largest_costs(findings.shown[name].analysed.cost_items)}"
     if not (stage.passes or stage.archive.feasible[stage.shown]):
         text += (
             " This design only comes closest, because"
@@ -58,6 +61,17 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
         names = first_few(dict.fromkeys(case.name for case, _ in failed))
         text += f" There is no result for {names}. Settle these with OpenFAST, and omit their DLCs."
     return f"{text} Active constraints: {'; '.join(active_limits(stage)) or 'none'}."
+
+
+def _largest_costs(items: Sequence[CostItem]) -> str:
+    """Return a sentence on the three items that cost most, with their shares and unit prices."""
+    largest = sorted(items, key=lambda item: -item.cost)[:3]
+    shares = (
+        f"{lowered(item.name)} {100 * item.cost / total_cost(items):.0f} % at {item.price:.2f}"
+        f" €/{item.unit}"
+        for item in largest
+    )
+    return f"The largest shares are: {', '.join(shares)}."
 
 
 def active_limits(stage: StageResult) -> list[str]:
@@ -161,6 +175,7 @@ def _of_search(name: str, stage: StageResult) -> Iterator[str]:
         yield f"The search of stage {name} judged its designs in the load cases {cases}."
     if stage.verification:
         yield f"Controller of stage {name}: {stage.verification.study.note}"
+        yield from stability_assumptions(stage.verification.loads.loads.model)
 
 
 def _of_parametric(result: OptimisationResult) -> list[str]:

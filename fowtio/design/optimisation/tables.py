@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -277,13 +278,13 @@ def search_table(result: OptimisationResult) -> Table:
         "Objectives": ["; ".join(map(label, s.stage.objectives)) for s in stages],
         "Method": [s.stage.method for s in stages],
         "Space [:.0f]": [
-            None if s.stage.method == "cobyla" else float(s.space.size) for s in stages
+            None if s.stage.method == "slopes" else float(s.space.size) for s in stages
         ],
         "Evaluated [:.0f]": [float(len(s.archive.violation)) for s in stages],
         "Feasible [:.0f]": [float(s.archive.feasible.sum()) for s in stages],
         "Generations [:.0f]": [float(len(s.archive.generations)) for s in stages],
         "Seed [:.0f]": [
-            None if s.stage.method in ("grid", "cobyla") else float(s.stage.seed) for s in stages
+            None if s.stage.method in ("grid", "slopes") else float(s.stage.seed) for s in stages
         ],
         "Search over best known [%:.3f]": [gap(s) for s in stages],
         "Time [s:.1f]": [s.seconds for s in stages],
@@ -324,14 +325,22 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
 
 
 def cost_table(findings: Findings) -> Table:
-    """Return the cost of every design, item by item."""
-    accounts = {d.label: d.analysed.cost_items for d in findings.designs}
-    costs = [{item.name: item.cost * 1e-6 for item in items} for items in accounts.values()]
-    names = dict.fromkeys(name for cost in costs for name in cost)
-    rows = [(name, "M€", *(cost.get(name, 0.0) for cost in costs)) for name in names]
-    rows.append(("Sum", "M€", *(sum(i.cost * 1e-6 for i in items) for items in accounts.values())))
-    heads = columns("Item | Unit", *(f"{name} [{ROW}:.3f]" for name in accounts))
-    return Table(name="cost", title="Cost by item", columns=heads, rows=tuple(rows))
+    """Return the unit prices, and the cost of each item of every design with its share."""
+    accounts = [{item.name: item for item in d.analysed.cost_items} for d in findings.designs]
+    totals = [sum(item.cost for item in account.values()) for account in accounts]
+    # The tower's price per kg depends on its wall; that of the last design is shown.
+    items = {name: item for account in accounts for name, item in account.items()}
+    cells: dict[str, list] = {
+        "Item": [*items, "Sum"],
+        "Unit price [:.2f]": [*(item.price for item in items.values()), None],
+        "Unit": [*(f"€/{item.unit.replace('m2', 'm²')}" for item in items.values()), ""],
+    }
+    for design, account, total in zip(findings.designs, accounts, totals, strict=True):
+        costs = np.array([*(account[n].cost if n in account else 0.0 for n in items), total])
+        cells[f"{design.label} [M€:.3f]"] = list(costs / 1e6)
+        cells[f"Share, {design.label} [%:.0f]"] = list(100 * costs / total)
+    note = "An optimum is only as good as these prices. A CostFile gives others."
+    return replace(table_of("cost", "Cost by item", cells, note), whole=True)
 
 
 def variable_label(variable: DesignVariable) -> str:

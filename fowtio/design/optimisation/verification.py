@@ -26,7 +26,7 @@ from fowtio.progress import prefixed
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
-from model.sizing.quantities import CRITERIA, quantity_value
+from model.sizing.quantities import CRITERIA, quantity_value, split_name
 
 LEAST_MARGIN = 0.05  # of the speed loop; half of the modulus margin at which a tuning aims
 
@@ -57,13 +57,15 @@ class Verification:
     """The design verdict of the `study` of some `dimensions` (d,), as `fowtio loads` gives it.
 
     `values` holds its utilisations and its cost in all load cases, and the other constrained
-    quantities with its final controller and coefficients.
+    quantities with its final controller and coefficients. A verdict that `is_coarse` has wide bins
+    of the site's conditions, and only corrects the search.
     """
 
     dimensions: np.ndarray
     study: TunedStudy
     loads: FatigueStudy
     values: Mapping[str, float]
+    is_coarse: bool = False
 
     __repr__ = brief_repr
 
@@ -89,7 +91,7 @@ class Verification:
         designs = self.study.designs
         basis = governing_basis(designs.basis, self.loads)
         in_few = replace(designs, verified_basis=basis).design(self.dimensions)
-        few = {name: in_few.value(name) for name in self.values if name not in CRITERIA}
+        few = {name: in_few.value(name) for name in self.values if not _is_criterion(name)}
         few |= utilisations(in_few.lifetime, smooth=not basis.is_complete)
         # The rounding keeps the digest of the history, whatever the order of a sum.
         factors = {
@@ -98,7 +100,7 @@ class Verification:
             if few.get(name)
         }
         checks_loop = designs.checks_loop or self.study.margin <= 0
-        basis = replace(basis, factors=factors)
+        basis = replace(basis, factors=factors, is_coarse=self.is_coarse)
         return replace(designs, verified_basis=basis, checks_loop=checks_loop)
 
 
@@ -110,17 +112,18 @@ def verify(
     quantities: Sequence[str],
     *,
     retune: bool,
+    coarse: bool = False,
 ) -> Verification:
     """Write a design into the folder `history`, and judge it; see `tuned_study`."""
     optimisation = designs.study
     with_bem = optimisation.coefficients == "bem"
     study = tuned_study(designs, name, dimensions, history, retune=retune, with_bem=with_bem)
     model = build(load(study.path))
-    with prefixed("verdict"):
+    with prefixed("coarse verdict" if coarse else "verdict"):
         loads = fatigue_study(
             model,
             optimisation.site,
-            cases=designs.design_cases(model) if optimisation.site else None,
+            cases=designs.design_cases(model, coarse=coarse) if optimisation.site else None,
             settings=fatigue_settings(optimisation),
             work=Work(folder=path_inside(history, "load_cases")),
         )
@@ -128,7 +131,14 @@ def verify(
     design = replace(design, verified_loads=loads)
     values = {name: quantity_value(design, name) for name in quantities if name not in CRITERIA}
     values |= utilisations(loads)
-    return Verification(dimensions=dimensions, study=study, loads=loads, values=values)
+    return Verification(
+        dimensions=dimensions, study=study, loads=loads, values=values, is_coarse=coarse
+    )
+
+
+def _is_criterion(quantity: str) -> bool:
+    name, _ = split_name(quantity)
+    return name in CRITERIA
 
 
 def tuned_study(

@@ -85,6 +85,11 @@ class FatigueSettings(MooringSettings):
         Partial safety factors on mean and dynamic tension, intact and with a broken line.
     capacity_factor : float
         Characteristic strength of a line over its minimum breaking load.
+    anchors : {"drag", "pile"} or None
+        The kind of the anchors. Drag anchors fail if a line pulls them upwards.
+    directions : {"worst", "given"} or None
+        Whether load cases along +x are judged in the worst directions, or only as they are. By
+        default, the worst directions count at a site that has none.
     broken_lines : {"none", "governing", "all"}
         The load cases that are repeated without each line: those with the largest design or mean
         tension of a line, or all with a safety factor.

@@ -121,17 +121,20 @@ def has_other_stiffness(base: TubeSection, model: Model) -> bool:
     return not lowest < modulus < highest
 
 
-def tower_stations(loads: LoadTable, settings: FatigueSettings) -> tuple[TowerStation, ...]:
+def tower_stations(
+    loads: LoadTable, settings: FatigueSettings, growth: np.ndarray | float = 1.0
+) -> tuple[TowerStation, ...]:
     """Evaluate the stations of the tower from its base upwards.
 
-    Only the base is evaluated if the model lacks `ExtraOutputs.tower_moments`.
+    Only the base is evaluated if the model lacks `ExtraOutputs.tower_moments`. `growth`
+    (stations,) multiplies the damage, for directions that the load cases do not have.
 
     Raises
     ------
     ModelError
         The model has no turbine.
     """
-    return tuple(_stations(loads, settings, *_sections(loads.model)))
+    return tuple(_stations(loads, settings, *_sections(loads.model), growth))
 
 
 def _sections(model: Model) -> tuple[Sequence[str], np.ndarray, np.ndarray]:
@@ -205,6 +208,7 @@ def _stations(
     moments: Sequence[str],
     known: np.ndarray,
     wanted: np.ndarray,
+    growth: np.ndarray | float = 1.0,
 ) -> list[TowerStation]:
     """Evaluate the `wanted` stations from the resultant `moments` at the `known` ones.
 
@@ -240,7 +244,8 @@ def _stations(
                 _range_factor(tube, curve, settings),
                 range_factors[nearest][:, points],
             )
-            return part_fatigue(of_stress, loads, curve, factor, settings, nonlinearity, counted)
+            damage = part_fatigue(of_stress, loads, curve, factor, settings, nonlinearity, counted)
+            return damage.scaled(float(np.broadcast_to(growth, wanted.shape)[k]))
 
         tube = equal_tube(tower, wanted[k], settings.section)
         damage, stress = fatigue(tube), equivalent_stress(tube, *factored[k])

@@ -63,6 +63,7 @@ class LineLoad:
     minimum: float
     capacity: float
     uplift_angle: np.ndarray
+    lifted_fraction: float
     clearance: float
     grounded_length: float
 
@@ -218,6 +219,7 @@ class MooringChecks:
                     minimum=float(case_extremes.minimum[k].min()),
                     capacity=settings.capacity_factor * line.breaking_load,
                     uplift_angle=case_extremes.uplift_angle[k],
+                    lifted_fraction=float(case_extremes.lifted_fraction[k]),
                     clearance=float(case_extremes.clearance[k]),
                     grounded_length=float(case_extremes.grounded_length[k]),
                 )

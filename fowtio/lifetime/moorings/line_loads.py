@@ -61,6 +61,8 @@ class MooringExtremes:
         Tension at the ends A and B.
     uplift_angle : (l, 2) array
         Largest angle at which the line rises from each end; NaN where that is no anchor.
+    lifted_fraction : (l,) array
+        Largest fraction of the length that does not lie on the seabed.
     clearance, grounded_length : (l,) array
         Smallest height above the seabed and largest length on it; NaN except for fibre ropes.
     position : (3,) array
@@ -75,6 +77,7 @@ class MooringExtremes:
     maximum: np.ndarray
     minimum: np.ndarray
     uplift_angle: np.ndarray
+    lifted_fraction: np.ndarray
     clearance: np.ndarray
     grounded_length: np.ndarray
     position: np.ndarray
@@ -227,6 +230,7 @@ def _extremes(
         maximum=_at_both_ends(ends, "maximum"),
         minimum=_at_both_ends(ends, "minimum"),
         uplift_angle=uplift_angle,
+        lifted_fraction=1 - at_extremes.grounded_length.min(axis=0) / system.length,
         clearance=clearance,
         grounded_length=grounded,
         position=state.offset[[0, 1, 5]],  # surge, sway and yaw

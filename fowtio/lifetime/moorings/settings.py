@@ -12,7 +12,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
 from fowtio.study.load_case_table import table_rows
 from fowtio.study.schemas.schema import Schema, TableSchema, entries, read_table
-from fowtio.study.study_file import DesignLimits
+from fowtio.study.study_file import ANCHORS, DIRECTIONS, DesignLimits
 
 BROKEN_LINES = ("none", "governing", "all")
 _CLASS_1 = "DNV-ST-0119, consequence class 1"
@@ -45,6 +45,8 @@ class MooringSettings(DesignLimits):
     capacity_factor: float = unless_stated(0.95)
     mooring_factor: float = unless_stated(5.0)
     rope_factor: float = unless_stated(60.0)
+    anchors: str | None = None
+    directions: str | None = None
     broken_lines: str = "none"
     # The defaults that were filled in. As a field, they survive `dataclasses.replace`.
     _filled: Mapping[str, Any] = field(default_factory=dict, repr=False)
@@ -76,6 +78,9 @@ class MooringSettings(DesignLimits):
         if self.broken_lines not in BROKEN_LINES:
             known = ", ".join(BROKEN_LINES)
             raise ModelError(f"broken lines is {self.broken_lines!r}; use one of {known}")
+        for name, words in (("anchors", ANCHORS), ("directions", DIRECTIONS)):
+            if (word := getattr(self, name)) not in (None, *words):
+                raise ModelError(f"{name} is {word!r}; use {' or '.join(words)}")
         _ = self.all_lines  # raises for an unknown component or a diameter that is too large
 
     @property

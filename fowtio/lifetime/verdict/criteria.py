@@ -33,6 +33,7 @@ from fowtio.results.report.members import MemberCheck
 from model.loads.lifetime import Damage
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT
 from model.loads.sn_curves import SNCurve
+from model.sizing.anchors import UPLIFT_TOLERANCE
 
 NO_LIMIT = "no limit"
 NOT_CHECKED = "not checked"
@@ -115,7 +116,8 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     severe = loads.take(lambda case: case.safety > 0) if loads.has_design_cases else loads
     # Why no criterion of extremes can pass. A failed fatigue load case might have governed one.
     doubt = extremes_doubt(severe) or (FAILED_CASES if loads.failed else "")
-    of_moorings = doubt or (FEW_HEADINGS if study.lacks_directions else "")
+    lacks_directions = study.directions.missing_along or study.directions.missing_between
+    of_moorings = doubt or (FEW_HEADINGS if lacks_directions else "")
 
     yield _tower_fatigue(study)
     if study.strengths:  # of the mooring lines
@@ -414,13 +416,16 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
         return replace(_tower_fatigue(study), name=name)  # the same doubt, and no value
     if not study.lines:
         return Criterion(name=name, doubt="no fatigue curve")
-    worst = min(study.lines, key=lambda x: fatigue_life(x.damage, x.line.fatigue_factor))
+    # Of lines with equal lives, the one that lies upwind in the load cases is named.
+    worst = min(study.lines, key=lambda x: (-x.largest * x.line.fatigue_factor, x.is_estimated))
     row = _life(name, study, worst.damage, worst.line.fatigue_factor)
     doubt = row.doubt
     if any(line.curve is None for line in study.strengths):
         doubt = "no fatigue curve"
     elif any(line.fatigue_assumed for line in study.strengths):
         doubt = ASSUMED
+    elif study.directions.missing_along:
+        doubt = doubt or FEW_HEADINGS
     where = f"line {worst.line.name}, {worst.distance[worst.worst]:.0f} m from end A"
     curve = worst.line.curve
     assert curve is not None
@@ -478,11 +483,37 @@ def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
     return _advised(row, partial(thicker_line, worst.line))
 
 
+def _anchor_uplift(loads: Sequence[LineLoad], doubt: str) -> Iterator[Criterion]:
+    """Yield the criterion that no line pulls a drag anchor upwards, if any line has an anchor."""
+    angles = {
+        load: float(np.nanmax(load.uplift_angle))
+        for load in loads
+        if np.isfinite(load.uplift_angle).any()
+    }
+    if not angles:
+        return
+    # A line first leaves the seabed, and only then rises at its anchor.
+    worst = max(angles, key=lambda load: load.lifted_fraction + angles[load])
+    angle = max(angles[worst], 0.0)
+    row = Criterion(
+        name="Anchor uplift",
+        unit="rad",
+        limit=UPLIFT_TOLERANCE,
+        where=f"line {worst.line.name}",
+        doubt=doubt,
+        nearness=(worst.lifted_fraction + angle) / (1 + UPLIFT_TOLERANCE),
+    )
+    advice = "Use longer or heavier lines, or suction piles (Anchors in the design basis)."
+    yield _advised(_below(row, angle, worst.case), lambda _: advice)
+
+
 def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
-    """Yield the criterion of ropes on the seabed, then those of a broken line.
+    """Yield the criteria of drag anchors and of ropes on the seabed, then those of a broken line.
 
     `doubt` is the reason why no criterion of extremes can pass; it is empty if there is none.
     """
+    if checks.settings.anchors == "drag":
+        yield from _anchor_uplift(checks.intact, doubt)
     ropes = [load for load in checks.ropes if load.condition == INTACT]
     if ropes:
         # The worst rope has most length on the seabed, or else comes closest to it.
@@ -593,7 +624,13 @@ def _intact_stability(study: LifetimeLoads) -> Criterion:
         utilisation=stability.required_ratio / max(stability.area_ratio, _LEAST_AREA_RATIO),
         where=f"area ratio, towards {np.degrees(stability.direction):.0f}°",
     )
-    return _advised(row, lambda _: "Widen the hull, raise its freeboard, or lower its ballast.")
+    advice = "Widen the hull, raise its freeboard, or lower its ballast."
+    if stability.ends_by_flooding:
+        advice += (
+            f" Water enters at a heel of {np.degrees(stability.limit_angle):.1f}°, so higher"
+            " openings help too; see openings in the hull file."
+        )
+    return _advised(row, lambda _: advice)
 
 
 def frequency_criterion(loads: LoadTable, required: float) -> Criterion:

@@ -83,7 +83,7 @@ def _stability(stability: IntactStability) -> Drawing:
         Curve(
             x=np.array([limit, limit]),
             y=np.array([y_axis.low, y_axis.high]),
-            label="End of the areas",
+            label="An opening is immersed" if stability.ends_by_flooding else "Second intercept",
             colour=GREY,
             dash=DASHED,
         ),
@@ -94,7 +94,7 @@ def _stability(stability: IntactStability) -> Drawing:
         group="stability",
         title=f"Area ratio of {stability.area_ratio:.2f}, against {stability.required_ratio:g}",
         caption=f"Heel towards {np.degrees(stability.direction):.0f}°, the worst direction. The"
-        " hull is taken as watertight, without free surfaces in its tanks and without wind on it.",
+        " righting moment includes the free surfaces in the tanks. Wind on the hull is omitted.",
         figure=Chart(panels=[single_panel("Moment [MN m]", curves, x_axis, y_axis, width=FULL)]),
     )
 

@@ -33,6 +33,7 @@ from fowtio.lifetime.verdict.plan import (
     coverage_table,
     scope_sentence,
 )
+from fowtio.lifetime.verdict.stability import stability_assumptions
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
@@ -110,7 +111,8 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
         count_text += f", with the record {study.hindcast.record.path.name}"
     missing = (alert.message for alert in missing_design_cases(study.loads, study.design))
     added = [alert.message for alert in study.site_alerts if alert.code == ADDED]
-    scope = " ".join([scope_sentence(_coverage(study)), *missing, *added])
+    directions = study.directions.statement(study.loads.all_cases)
+    scope = " ".join([scope_sentence(_coverage(study)), directions, *missing, *added])
     advice = next_steps(study)
     # The row of the frequency margin gives the tower's frequency in operation, if there is any.
     has_tower_frequency = bool(study.criteria["Frequency margin"].where)
@@ -133,7 +135,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
             advice,
-            " ".join(added),
+            " ".join([directions, *added]),
             *(_main_rows(study, sheets[name], title) for name, title in _SUMMARY if name in sheets),
         ],
         details=[
@@ -178,7 +180,8 @@ def _assumptions(study: FatigueStudy) -> list[str]:
         model=loads.model, settings=loads.settings, cases=loads.cases, points=()
     )
     of_shutdowns = [_SHUTDOWNS] if any(case.shutdown for case in loads.cases) else []
-    return [*assumptions(operating_points), *of_shutdowns, *_LIMITS]
+    of_hull = stability_assumptions(loads.model)
+    return [*assumptions(operating_points), *of_shutdowns, *of_hull, *_LIMITS]
 
 
 def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
@@ -299,6 +302,11 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
             | {"load_cases": [case.name for case in b.cases], "command": b.command}
             for b in study.lower_bounds
         ],
+        "directions": {
+            "chosen": study.directions.are_chosen,
+            "main": study.directions.main,
+            "further": study.directions.further,
+        },
         "curve": study.curve.name,
         "states": len(study.loads.cases),
         "failed": [
@@ -369,6 +377,7 @@ _UNITS = {
     "annual_energy": "J",
     "design_basis": "SI, with the life in years and the frequency margin as a fraction",
     "stability": "angles in rad, and moments in N m",
+    "directions": "rad",
     "extreme_table": "that of each channel",
     "by_wind_speed": "that of each channel; wind speed in m/s, and hours per year",
     "angle": "rad",

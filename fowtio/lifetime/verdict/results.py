@@ -10,11 +10,12 @@ from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError
-from fowtio.lifetime.directions import further_headings, has_waves_from
+from fowtio.lifetime.directions import Directions
 from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.extremes.extreme_table import SectionExtreme, section_extremes
 from fowtio.lifetime.extremes.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
+from fowtio.lifetime.fatigue.lines import LineFatigue
 from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import TowerStation
@@ -44,26 +45,6 @@ from model.sizing.stability import IntactStability
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class LineFatigue:
-    """Fatigue of one mooring line at n points.
-
-    Attributes
-    ----------
-    distance : (n,) array
-        Unstretched length from end A [m].
-    """
-
-    line: LineStrength
-    distance: np.ndarray
-    damage: Damage
-
-    @property
-    def worst(self) -> int:
-        """Index of the point with the largest damage."""
-        return int(np.argmax(self.damage.total))
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
 class LifetimeLoads:
     """Loads of a lifetime.
 
@@ -73,6 +54,8 @@ class LifetimeLoads:
         With the hub height of the deck; None for load cases of a table.
     return_period : float
         Return period of the extremes [years].
+    directions : Directions
+        Those in which the load cases have acted.
     stations : tuple of TowerStation
         Fatigue and stress of the tower from its base upwards; see `weakest_station`.
     strengths : tuple of LineStrength
@@ -98,6 +81,7 @@ class LifetimeLoads:
     settings: FatigueSettings
     loads: LoadTable
     design: DesignLoads
+    directions: Directions
     stations: tuple[TowerStation, ...]
     strengths: tuple[LineStrength, ...]
     lines: tuple[LineFatigue, ...]
@@ -214,14 +198,6 @@ class LifetimeLoads:
     def stability(self) -> IntactStability | None:
         """The righting and heeling moments; None for tension legs, or without a hull file."""
         return floater_stability(self.loads)
-
-    @cached_property
-    def lacks_directions(self) -> bool:
-        """Whether the site gives no directions, and the coefficients lack some of the worst."""
-        model = self.loads.model
-        along_x = [case for case in self.loads.all_cases if not case.wind_heading]
-        headings = further_headings(model, self.site, along_x)
-        return not all(has_waves_from(model, heading) for heading in headings)
 
     @cached_property
     def extreme_table(self) -> tuple[SectionExtreme, ...]:

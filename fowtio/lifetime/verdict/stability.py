@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import numpy as np
 
+from fowtio.alerts import with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import solve_operating_points
@@ -17,8 +18,11 @@ from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
 from model.loads.resultants import HEEL
 from model.mooring.system import mooring_state
-from model.sizing.floater import has_tendons, tower_and_top_mass
+from model.sizing.floater import ballast_of, has_tendons, tower_and_top_mass
+from model.sizing.hull import Hull
+from model.sizing.lines import line_pull
 from model.sizing.stability import IntactStability, intact_stability
+from model.sizing.tanks import DENSEST_WATER, Ballast
 
 
 def why_unchecked(model: Model) -> str:
@@ -37,8 +41,10 @@ def floater_stability(loads: LoadTable) -> IntactStability | None:
     assert hull is not None
 
     # The lines restore nothing, but their pull acts as a weight at the fairleads.
-    fairlead_height = float(hull.fairleads[:, 2].mean())
-    pull = -mooring_state(model.mooring, np.zeros(6)).force[2] if model.mooring else 0.0
+    pull, fairlead_height = 0.0, float(hull.fairleads[:, 2].mean())
+    if model.mooring:
+        pull, fairlead_height = line_pull(model.mooring, mooring_state(model.mooring, np.zeros(6)))
+    tower_foot = np.append(model.reference_point[:2], model.tower.base_height)
     turbine = tower_and_top_mass(model.structure)
     masses = np.array([platform.mass, turbine.mass, pull / model.gravity])
     heights = [platform.centre[2], turbine.height, fairlead_height]
@@ -50,7 +56,31 @@ def floater_stability(loads: LoadTable) -> IntactStability | None:
         weight=masses.sum() * model.gravity,
         centre_height=float(np.average(heights, weights=masses)),
         wind_moment=wind_force * lever,
+        slack=ballast_of(hull, platform).slack,
+        openings=tower_foot[None] if hull.openings is None else hull.openings,
+        gravity=model.gravity,
     )
+
+
+def compartment_note(hull: Hull, ballast: Ballast) -> str:
+    """Return how the water tanks of a hull are divided, as a clause."""
+    size = max(tank.layout.compartment_size for tank in hull.tanks if tank.layout.holds_water)
+    count = sum(tank.compartments for tank in ballast.tanks if tank.density < DENSEST_WATER)
+    return (
+        f"the water ballast lies in {with_count(count, 'compartment')} of at most {size:g} m by"
+        f" {size:g} m (compartment_size), with a free surface in {len(ballast.slack)} of them; the"
+        " steel of their bulkheads must be included in the walls"
+    )
+
+
+def stability_assumptions(model: Model) -> Iterator[str]:
+    """Yield what the check of stability assumes about tanks and openings."""
+    if (hull := model.designed_hull) is None or why_unchecked(model):
+        return
+    if (ballast := ballast_of(hull, model.platform)).water_mass:
+        yield f"For the stability, {compartment_note(hull, ballast)}."
+    if hull.openings is None:
+        yield "The hull is taken as watertight until the foot of the tower is immersed (openings)."
 
 
 def _wind_forces(loads: LoadTable) -> Iterator[float]:
@@ -66,8 +96,14 @@ def _wind_forces(loads: LoadTable) -> Iterator[float]:
 def _heeling_cases(loads: LoadTable) -> Iterator[LoadCase]:
     """Yield rated wind, and the load cases with the largest mean heel in operation and at rest."""
     if rotor := pitched_rotor(loads.model):
-        sea = loads.cases[0].sea
-        yield LoadCase(name="rated", wind_speed=rotor.rated_wind, turbulence=None, sea=sea)
+        first = loads.cases[0]
+        yield LoadCase(
+            name="rated",
+            wind_speed=rotor.rated_wind,
+            wind_heading=first.wind_heading,
+            turbulence=None,
+            sea=first.sea,
+        )
     if HEEL in loads.statistics.names:
         heel = dict(
             zip(loads.cases, np.abs(loads.statistics.select([HEEL]).mean[:, 0]), strict=True)

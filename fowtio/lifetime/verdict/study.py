@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -15,19 +15,15 @@ from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
 from fowtio.lifetime.design_cases import site_load_cases
-from fowtio.lifetime.directions import equivalent_lines, repeated_cases
+from fowtio.lifetime.directions import Directions, directions_of
 from fowtio.lifetime.extremes.design_loads import design_loads
 from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases, with_loads_at_extremes
 from fowtio.lifetime.extremes.ultimate import ultimate_loads
 from fowtio.lifetime.fatigue.basis import basis_alerts
+from fowtio.lifetime.fatigue.lines import line_fatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.tower import (
-    TowerStation,
-    base_station,
-    has_stations,
-    part_fatigue,
-    tower_stations,
-)
+from fowtio.lifetime.fatigue.tower import TowerStation, base_station, has_stations
+from fowtio.lifetime.fatigue.worst_direction import worst_fatigue
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.hindcast.results import hindcast_loads
 from fowtio.lifetime.interpolation.results import Interpolation, Sampler, is_long, table_loads
@@ -52,7 +48,7 @@ from fowtio.lifetime.verdict.criteria import (
     verdict_table,
 )
 from fowtio.lifetime.verdict.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.verdict.results import LifetimeLoads, LineFatigue
+from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.lifetime.verdict.simulated import with_simulations
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
@@ -129,8 +125,8 @@ def fatigue_study(
         own.
     site : Site, optional
         Its design load cases are evaluated, unless others are given. Its wind is taken at the hub
-        of the deck. If it has no directions, the governing design load cases are repeated along
-        and between the mooring lines.
+        of the deck. If it has no directions, the worst ones along and between the mooring lines
+        count; see `FatigueSettings.directions`.
     settings : FatigueSettings, optional
         S-N curves, sections, design life, limits, and the strength and factors of the moorings.
     cases : sequence of LoadCase or Hindcast, optional
@@ -194,7 +190,7 @@ def fatigue_study(
         solver_settings = replace(solver_settings, all_locked_rotors=True)
 
     # Solve the load cases. Of a hindcast or a long table, a sample is solved.
-    hindcast = None
+    hindcast, directions = None, Directions()
     sampler = Sampler(
         model=model,
         settings=solver_settings,
@@ -207,13 +203,21 @@ def fatigue_study(
         loads, interpolation, hindcast = hindcast_loads(sampler, cases, settings, return_period)
         alerts = (*cases.alerts, *hindcast.alerts)
     else:
-        loads, interpolation, alerts = _analyse(sampler, site, cases, return_period)
+        loads, directions, interpolation, alerts = _analyse(
+            sampler, site, cases, return_period, settings.directions
+        )
     alerts += interpolation.alerts if interpolation else ()
     _, wind_range_alerts = within_turbine_data(model, loads.all_cases)
     alerts += wind_range_alerts
 
     assess = partial(
-        _assessed, settings, strengths, site=site, return_period=return_period, work=work
+        _assessed,
+        settings,
+        strengths,
+        site=site,
+        directions=directions,
+        return_period=return_period,
+        work=work,
     )
     result = assess(loads, {})
     if settings.simulations:
@@ -232,6 +236,7 @@ def _assessed(
     simulated: dict[LoadCase, SimulatedCase],
     *,
     site: Site | None,
+    directions: Directions,
     return_period: float,
     work: Work | None,
 ) -> FatigueStudy:
@@ -241,8 +246,9 @@ def _assessed(
     loads = with_loads_at_extremes(loads, design, ropes, work)
 
     log.info("damage")
-    stations = tower_stations(loads, settings)
-    tube = Alert(severity=INFO, code="assumption", message=_tube_note(stations, settings))
+    fatigue = worst_fatigue(loads, directions, strengths, settings, work)
+    loads = replace(loads, failed=loads.failed + fatigue.failed)
+    tube = Alert(severity=INFO, code="assumption", message=_tube_note(fatigue.stations, settings))
     # The long-term method takes the fatigue load cases, and the contour method the severe seas.
     life = loads.take(lambda case: case.design_cases[-1] in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda case: case.design_case == "1.6")
@@ -256,10 +262,11 @@ def _assessed(
         loads=loads,
         design=design,
         simulated_cases=simulated,
-        stations=stations,
+        directions=directions,
+        stations=fatigue.stations,
         strengths=strengths,
-        lines=tuple(_line_fatigue(loads, strengths, settings)),
-        moorings=_mooring_checks(loads, site, strengths, settings, ropes),
+        lines=fatigue.lines,
+        moorings=_mooring_checks(loads, directions, strengths, settings, ropes),
         ultimate=ultimate,
         site_alerts=(tube,) if has_stations(loads.model) else (),
         notes=merged_notes(loads.alerts),
@@ -312,12 +319,16 @@ def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], 
 
 
 def _analyse(
-    sampler: Sampler, site: Site | None, cases: Sequence[LoadCase] | None, return_period: float
-) -> tuple[LoadTable, Interpolation | None, tuple[Alert, ...]]:
+    sampler: Sampler,
+    site: Site | None,
+    cases: Sequence[LoadCase] | None,
+    return_period: float,
+    wanted_directions: str | None,
+) -> tuple[LoadTable, Directions, Interpolation | None, tuple[Alert, ...]]:
     """Solve the given load cases, or else those of the site.
 
-    Returns their table, the errors of the interpolation (None if all were solved), and alerts about
-    the load cases and their duration.
+    Returns their table, their directions, the errors of the interpolation (None if all were
+    solved), and alerts about the load cases and their duration.
     """
     model, settings = sampler.model, sampler.settings
     alerts = cases.alerts if isinstance(cases, LoadCases) else ()
@@ -339,15 +350,23 @@ def _analyse(
     try:
         # Of a long table, only a sample is solved; the rest is interpolated within the tolerance.
         if sampler.tolerance and not of_site and is_long(cases):
-            return *table_loads(replace(sampler, settings=settings), cases), alerts
-        in_other_directions = partial(repeated_cases, site)
-        table = load_table(model, cases, settings, sampler.ropes, sampler.work, in_other_directions)
+            table, interpolation = table_loads(replace(sampler, settings=settings), cases)
+            return table, Directions(), interpolation, alerts
+        directions = directions_of(model, site, cases, wanted_directions)
+        table = load_table(
+            model.trimmed_for(directions.main),
+            directions.in_main(cases),
+            settings,
+            sampler.ropes,
+            sampler.work,
+            directions.governing_repeats,
+        )
     except ModelError as error:
         causes = basis_alerts(cases)  # nearly steady wind can prevent convergence
         if causes:
             raise ModelError("\n".join(map(str, (error, *causes)))) from error
         raise
-    return table, None, alerts
+    return table, directions, None, alerts
 
 
 def part_damage(
@@ -358,7 +377,7 @@ def part_damage(
     Opposite points of the tower have the same damage, so only half of them are included.
     """
     tower = base_station(loads, settings).damage.by_case
-    lines = _line_fatigue(loads, strengths, settings)
+    lines = line_fatigue(loads, strengths, settings)
     return {"Tower base": tower[:, : (settings.points + 1) // 2]} | {
         f"Line {fatigue.line.name}": fatigue.damage.by_case for fatigue in lines
     }
@@ -397,42 +416,9 @@ def _tube_note(stations: Sequence[TowerStation], settings: FatigueSettings) -> s
     )
 
 
-def _line_fatigue(
-    loads: LoadTable, strengths: Sequence[LineStrength], settings: FatigueSettings
-) -> Iterator[LineFatigue]:
-    """Yield the lifetime damage at points along every mooring line that has a fatigue curve.
-
-    The `cycles` of each load case have the spectral moments of the tension at these points.
-    """
-    known_cycles = [mooring.cycles for mooring in loads.moorings if mooring.cycles]
-    if not known_cycles or loads.model.mooring is None:
-        return
-    # A load case without hours has no weight, so any cycles can stand in for it.
-    cycles = [mooring.cycles or known_cycles[0] for mooring in loads.moorings]
-    moments, nonlinearity, range_factor = (
-        np.array([getattr(case_cycles, name) for case_cycles in cycles])
-        for name in ("moments", "nonlinearity", "range_factor")
-    )
-    for line in strengths:
-        if line.curve is not None:
-            k = line.index
-            stress_moments = moments[:, k] / line.area**2
-            damage = part_fatigue(
-                stress_moments,
-                loads,
-                line.curve,
-                factor=1.0,
-                settings=settings,
-                nonlinearity=nonlinearity[:, k],
-                range_factor=range_factor[:, k],
-            )
-            distance = known_cycles[0].length_fraction * loads.model.mooring.length[k]
-            yield LineFatigue(line=line, distance=distance, damage=damage)
-
-
 def _mooring_checks(
     loads: LoadTable,
-    site: Site | None,
+    directions: Directions,
     strengths: tuple[LineStrength, ...],
     settings: FatigueSettings,
     ropes: Sequence[int],
@@ -453,7 +439,7 @@ def _mooring_checks(
         settings=settings,
         strengths=strengths,
         extremes=extremes,
-        equivalent=equivalent_lines(loads.model, site, loads.all_cases),
+        equivalent=directions.equivalent_lines,
     )
     if settings.broken_lines == "none":
         return checks

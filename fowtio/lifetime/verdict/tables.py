@@ -165,10 +165,10 @@ def line_table(study: LifetimeLoads) -> Table:
         "Power cables are not checked, nor is the holding capacity of anchors; drag-embedment "
         "anchors do not resist uplift."
     )
-    if study.site is not None and study.site.directions == Site.directions:
+    if study.directions.are_chosen:
         note += (
-            " The site has no directions. Lines that are equivalent by symmetry therefore share"
-            " their largest tension, and all fatigue acts along +x."
+            " Each line has its worst direction, so lines that are equivalent by symmetry share"
+            " their tension and their life."
         )
     return table_of("lines", "Mooring lines", cells, note)
 

@@ -24,10 +24,12 @@ from fowtio.study.hull.members import (
     LENGTHS,
     PLACE,
     PLACES,
+    POINTS,
     SHAPE,
     GivenLines,
     MembersReader,
     named,
+    opening_points,
 )
 from fowtio.study.hull.parameters import PARAMETERS, evaluated, is_number
 from fowtio.study.hull.union_mesh import symmetry_of
@@ -40,6 +42,7 @@ from model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
 from model.sizing.lines import LineType, Water, mooring_lines
 from model.sizing.rope_moorings import SYSTEMS
 from model.sizing.station_keeping import LINES, LineSection, likely_section
+from model.sizing.tanks import COMPARTMENT_SIZE
 from model.turbine.structure.tube import TowerTube
 
 
@@ -207,6 +210,18 @@ _PLATFORM = (
         "ballast_density",
         DENSITY,
         "density of the ballast; by default 1025 (sea water) for members, else 2400 (concrete)",
+        None,
+    ),
+    named(
+        "compartment_size",
+        LENGTH,
+        "largest length and width of the compartments into which tanks of water are divided",
+        COMPARTMENT_SIZE,
+    ),
+    named(
+        "openings",
+        POINTS,
+        "points at which water enters a heeled hull; by default the foot of the tower",
         None,
     ),
     named(
@@ -526,6 +541,10 @@ def _checked_tables(
     for table, names in (_ONLY_OF_FAMILIES if kind == "members" else _ONLY_OF_MEMBERS).items():
         for name in tables[table].lines.keys() & names:
             tables[table].problem(name, f"a hull of the kind {kind} does not use {name}; remove it")
+    for _, _, z in tables["platform"].values.get("openings") or ():
+        if z <= 0:
+            words = f"one of the openings lies at z = {z:g} m; expected points above still water"
+            tables["platform"].problem("openings", words)
     given = tables["mooring"].lines.keys()
     needed = {"line_mass", "line_stiffness", "line_diameter", "line_length"}
     is_complete = given >= needed and given & {"anchors", "anchor_radius"}
@@ -571,7 +590,11 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
         mooring["first_line"],
     )
     return replace(
-        hull, fairleads=fairleads, ballast_density=platform["ballast_density"] or CONCRETE_DENSITY
+        hull,
+        fairleads=fairleads,
+        ballast_density=platform["ballast_density"] or CONCRETE_DENSITY,
+        compartment_size=platform["compartment_size"],
+        openings=opening_points(platform),
     )
 
 

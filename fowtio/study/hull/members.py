@@ -5,21 +5,21 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from importlib.util import find_spec
 from pathlib import Path
 from typing import Any, NamedTuple
 
 import numpy as np
 
-from fowtio.errors import CaseError, ModelError, Problem, install_hint
+from fowtio.errors import CaseError, Problem
 from fowtio.study.schemas.kinds import LENGTH, TEXT, Kind, number, numbers
 from fowtio.study.schemas.schema import REQUIRED, Schema, Value, check_mapping, line_of
 from model.conventions import about_axis, even_angles
 from model.mooring.system import MooringSystem
 from model.names import nearest
 from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import Compartment, MemberLayout
+from model.sizing.members import MemberLayout
 from model.sizing.station_keeping import LineSection
+from model.sizing.tanks import TankLayout
 
 SEA_WATER = 1025.0  # kg/m³
 _TOWER_GAP, _FAIRLEAD_GAP = 0.5, 3.0  # m from the nearest member, at most
@@ -89,6 +89,7 @@ _POINT = Kind(
 )
 PLACE = Kind(expected="the name of a joint, or [x, y, z]", read=_read_place)
 PLACES = _list_of(_read_place, "a list of joints, each a name or [x, y, z]")
+POINTS = _list_of(_read_point, "a list of points, each as " + _POINT.expected, unit="m")
 LENGTHS = Kind(expected="a number above 0, or a list of such", read=_read_lengths, unit="m")
 DENSITY = number("kg/m3", above=0)
 _TABLES = _list_of(_read_table, "a list of tables")
@@ -142,22 +143,23 @@ _MEMBER = (
     ),
     named(
         "ballast",
-        Kind(expected='"variable", or a list of compartments', read=_read_ballast),
-        '"variable" makes the whole member one compartment',
+        Kind(expected='"variable", or a list of tanks', read=_read_ballast),
+        '"variable" makes the whole member one tank',
         (),
     ),
     _COPIES,
 )
-_COMPARTMENT = (
+_TANK = (
     named("span", _list_of(number().read, "two fractions", count=2), "of the member", (0.0, 1.0)),
     named("density", DENSITY, "of the ballast; by default ballast_density of [platform]", None),
     named("mass", number("kg", minimum=0), "of fixed ballast", None),
     named("fill", number("%", minimum=0, maximum=100), "or its part of the capacity", None),
+    named("compartment_size", LENGTH, "of its compartments; by default that of [platform]", None),
 )
 _MASS = (named("joint", PLACE, "its centre"), named("mass", number("kg", above=0), "mass"), _COPIES)
 PARTS = {
     name: Schema(what=name, sections={name: values})
-    for name, values in (("member", _MEMBER), ("compartment", _COMPARTMENT), ("mass", _MASS))
+    for name, values in (("member", _MEMBER), ("tank", _TANK), ("mass", _MASS))
 }
 
 
@@ -202,6 +204,7 @@ class MembersReader:
 
         fairleads = np.zeros((0, 3)) if fairleads is None else fairleads
         values = {"fairleads": fairleads, "tower_base": tower, "outfit": outfit}
+        values["openings"] = opening_points(tables["platform"])
         return sound_hull(self.path, self.text, layouts, **values), anchors
 
     def _note(self, words: str, key: str) -> None:
@@ -239,7 +242,7 @@ class MembersReader:
         if (values := self._values("member", table, label, line)) is None:
             return []
         joints = [self._place(place, label, "joints") for place in values["joints"]]
-        tanks = [self._values("compartment", tank, label, line) for tank in values["ballast"]]
+        tanks = [self._values("tank", tank, label, line) for tank in values["ballast"]]
         if any(part is None for part in (*joints, *tanks)):
             return []
         try:
@@ -283,6 +286,11 @@ def _copied(points: np.ndarray, copies: int) -> np.ndarray:
     return np.concatenate([points @ about_axis(a, 2).T for a in even_angles(copies)]).round(9)
 
 
+def opening_points(platform: Mapping[str, Any]) -> np.ndarray | None:
+    """Return the openings (points, 3) of the table [platform], or None if it gives none."""
+    return None if platform["openings"] is None else np.array(platform["openings"])
+
+
 def _layout(values: dict, platform: dict) -> MemberLayout:
     """Return the member of checked values, with the defaults of [platform]; raise ValueError."""
     is_rectangular = values["sides"] is not None
@@ -295,7 +303,7 @@ def _layout(values: dict, platform: dict) -> MemberLayout:
         if len(given) not in (1, len(stations)):
             raise ValueError(f"{name} has {len(given)} values for {len(stations)} stations")
     if any(None not in (tank["mass"], tank["fill"]) for tank in values["ballast"]):
-        raise ValueError("give the fixed ballast of a compartment either as mass or as fill")
+        raise ValueError("give the fixed ballast of a tank either as mass or as fill")
     wall = np.broadcast_to(wall, stations.shape)
     return MemberLayout(
         name=values["name"],
@@ -307,12 +315,13 @@ def _layout(values: dict, platform: dict) -> MemberLayout:
         rotation=values["rotation"],
         density=values["wall_density"] or platform["wall_density"],
         bulkheads=tuple((at, float(np.interp(at, stations, wall))) for at in values["bulkheads"]),
-        compartments=tuple(
-            Compartment(
+        tanks=tuple(
+            TankLayout(
                 span=(tank["span"][0], tank["span"][1]),
                 density=tank["density"] or platform["ballast_density"] or SEA_WATER,
                 mass=tank["mass"],
                 fill=tank["fill"],
+                compartment_size=tank["compartment_size"] or platform["compartment_size"],
             )
             for tank in values["ballast"]
         ),
@@ -330,14 +339,6 @@ def member_line(name: str, text: str) -> int | None:
     return next(filter(None, lines), None)
 
 
-def require_union() -> None:
-    """Raise ModelError unless the library for the union of members is installed."""
-    if find_spec("manifold3d") is None:
-        raise ModelError(
-            f"the union of members needs manifold3d, which is not installed: {install_hint('hull')}"
-        )
-
-
 def sound_hull(
     path: Path, text: str, layouts: Sequence[MemberLayout], **values: np.ndarray | None
 ) -> JoinedHull:
@@ -347,10 +348,7 @@ def sound_hull(
     ------
     CaseError
         The members do not form one floating body with the tower and the fairleads.
-    ModelError
-        The extra "hull" is not installed.
     """
-    require_union()
     names = [layout.name for layout in layouts]
     hull = JoinedHull.of(layouts, **values)
     problems = [

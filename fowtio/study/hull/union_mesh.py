@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING
 import numpy as np
 import scipy
 
-from fowtio.study.hull.members import require_union
 from fowtio.study.hull.panels import WATERLINE_POWER, HullMesh, quads
 from model.conventions import about_axis, even_angles, unit_vector
 from model.hydro.strip.shape import between
@@ -173,7 +172,6 @@ def _surface(member: Member, size: float, around: int, refine: int) -> np.ndarra
 
 def _solid(panels: np.ndarray) -> Manifold:
     """Return the solid of a closed surface. Its triangles remember their solid and their panel."""
-    require_union()
     from manifold3d import Manifold, Mesh64
 
     vertices, corners = np.unique(panels.reshape(-1, 3) + 0.0, axis=0, return_inverse=True)

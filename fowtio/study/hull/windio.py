@@ -30,9 +30,10 @@ from model.reuse import cached_property
 from model.sizing.components import COMPONENTS
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.lines import LineType, Water
-from model.sizing.members import SAME_POINT, Compartment, MemberLayout
+from model.sizing.members import SAME_POINT, MemberLayout
 from model.sizing.rope_moorings import polyester
 from model.sizing.station_keeping import LineSection, chain, likely_section, strand
+from model.sizing.tanks import TankLayout
 from model.turbine.structure.tube import TowerTube
 
 SUFFIXES = (".yaml", ".yml")
@@ -305,7 +306,7 @@ class _WindioReader:
                 rotation=self._angle(shape.get("rotation", 0.0)),
                 density=density,
                 bulkheads=tuple(self._bulkheads(structure, density)),
-                compartments=tuple(self._compartments(structure)),
+                tanks=tuple(self._tanks(structure)),
                 drag=float(drag.mean()) if (drag >= 0).all() else None,
             )
             if structure.get("flooded"):
@@ -320,10 +321,10 @@ class _WindioReader:
             thickness *= self._material(bulkhead["material"]) / density
             yield from zip(positions.tolist(), thickness.tolist(), strict=True)
 
-    def _compartments(self, structure: dict) -> Iterator[Compartment]:
+    def _tanks(self, structure: dict) -> Iterator[TankLayout]:
         for ballast in structure.get("ballast") or structure.get("ballasts") or ():
             first, last = map(float, ballast["grid"])
-            water = Compartment(span=(first, last), density=SEA_WATER, along_axis=True)
+            water = TankLayout(span=(first, last), density=SEA_WATER, along_axis=True)
             if ballast["variable_flag"]:
                 yield water
             else:
@@ -492,4 +493,4 @@ def _flooded(layout: MemberLayout) -> MemberLayout:
     """Return a member that is full of sea water; raise ValueError unless it is submerged."""
     if layout.joints[:, 2].max() > 0:
         raise ValueError("a flooded member must lie below still water; divide it there")
-    return replace(layout, compartments=(Compartment(density=SEA_WATER, fill=1.0),))
+    return replace(layout, tanks=(TankLayout(density=SEA_WATER, fill=1.0),))

@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio import FatigueSettings, LoadCase, SeaState
-from fowtio.lifetime.directions import equivalent_lines, further_headings, side_headings
+from fowtio.lifetime.directions import directions_of
 from fowtio.study.site import load_site
 from tests.support.models import shared_model
 
@@ -22,7 +22,7 @@ def model(oc4_folder):
 
 
 def degrees(model, site=SITE, cases=(RATED,)):
-    return np.degrees(further_headings(model, site, cases)).round().tolist()
+    return np.degrees(directions_of(model, site, cases).further).round().tolist()
 
 
 def with_lines(model, **changes):
@@ -41,16 +41,20 @@ def test_a_longer_line_leaves_only_the_symmetry_of_its_own_plane(model):
 def test_only_lines_that_a_symmetry_exchanges_are_equivalent(model):
     upwind = model.mooring.position[model.mooring.end_a, 0] < -500
     longer = with_lines(model, length=model.mooring.length + 20 * upwind)
-    assert equivalent_lines(model, SITE, [RATED]).all()
-    assert np.array_equal(equivalent_lines(longer, SITE, [RATED]), upwind[:, None] == upwind)
-    assert np.array_equal(equivalent_lines(model, None, [RATED]), np.eye(3))
+    assert directions_of(model, SITE, [RATED]).equivalent_lines.all()
+    assert np.array_equal(
+        directions_of(longer, SITE, [RATED]).equivalent_lines, upwind[:, None] == upwind
+    )
+    assert directions_of(model, None, [RATED]).equivalent_lines is None
 
 
 def test_the_offset_is_sought_beside_the_headings_that_lack_a_symmetry(model):
     upwind = model.mooring.position[model.mooring.end_a, 0] < -500
     longer = with_lines(model, length=model.mooring.length + 20 * upwind)
-    assert side_headings(model) == []
-    assert sorted(np.degrees(side_headings(longer))) == pytest.approx([-75, -45, 45, 75])
+    assert directions_of(model, SITE, [RATED]).sides == ()
+    assert sorted(np.degrees(directions_of(longer, SITE, [RATED]).sides)) == pytest.approx(
+        [-75, -45, 45, 75]
+    )
 
 
 @pytest.mark.extended
@@ -66,13 +70,16 @@ def test_moorings_that_are_turned_against_the_hull_keep_only_the_rotations(model
     x, y, z = model.mooring.position.T
     plan = (x + 1j * y) * np.exp(1j * np.radians(20))
     turned = with_lines(model, position=np.column_stack([plan.real, plan.imag, z]))
-    assert degrees(turned) == [20, -40]
+    assert np.degrees(directions_of(turned, SITE, [RATED]).main) == pytest.approx(20)
+    assert degrees(turned) == [80]
 
 
 def test_given_directions_are_not_completed(model):
     assert not degrees(model, site=None)
     assert not degrees(model, site=replace(SITE, directions=((0.0, 0.5, 0.0), (0.0, 0.5, 1.0))))
     assert not degrees(model, cases=[RATED, replace(RATED, wind_heading=1.0)])
+    assert not directions_of(model, SITE, [RATED], "given").are_chosen
+    assert directions_of(model, None, [RATED], "worst").further == pytest.approx([np.pi / 3])
 
 
 @pytest.mark.extended

@@ -11,6 +11,7 @@ from model.sizing import families
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.members import MemberLayout
 from model.sizing.stability import intact_stability, righting_levers
+from model.sizing.tanks import TankLayout
 
 LENGTH, WIDTH, DRAFT = 90.0, 40.0, 6.0  # with as much freeboard, the deck edge is immersed at 17°
 VOLUME = LENGTH * WIDTH * DRAFT
@@ -68,6 +69,79 @@ def test_the_area_ratio_of_a_box_is_that_about_its_long_axis():
 def test_a_wind_that_capsizes_the_hull_gives_a_ratio_below_one():
     found = intact_stability(BOX, volume=VOLUME, weight=1.0, centre_height=8.0, wind_moment=9.0)
     assert 0 < found.area_ratio < 1
+
+
+def box_with_water(compartment_size, fill):
+    """Return the box with a tank of 30 m in its middle, and the water in that tank."""
+    tank = TankLayout(span=(1 / 3, 2 / 3), density=1025.0, compartment_size=compartment_size)
+    box = MemberLayout(
+        name="box",
+        joints=np.array([[-LENGTH / 2, 0.0, 0.0], [LENGTH / 2, 0.0, 0.0]]),
+        stations=np.array([0.0, 1.0]),
+        size=np.array([[WIDTH, 2 * DRAFT]] * 2),
+        wall=np.full(2, 1e-4),
+        rectangular=True,
+        tanks=(tank,),
+    )
+    hull = JoinedHull.of([box], fairleads=np.zeros((0, 3)))
+    return hull, hull.filled(fill * 1025.0 * 30.0 * WIDTH * 2 * DRAFT, np.zeros(2))
+
+
+def test_a_slack_rectangular_tank_reduces_the_righting_moment_by_its_closed_form():
+    hull, ballast = box_with_water(compartment_size=100.0, fill=0.4)
+    weight = 1025.0 * 9.80665 * VOLUME
+    found = intact_stability(
+        hull,
+        volume=VOLUME,
+        weight=weight,
+        centre_height=2.0,
+        wind_moment=weight,
+        slack=ballast.slack,
+    )
+    # The wall-sided formula holds for hull and tank, until the tank's floor falls dry at 13.5°.
+    heel = found.heel[1:7]
+    wall_sided = 1 + np.tan(heel) ** 2 / 2
+    radius = (LENGTH - 30.0) * WIDTH**3 / 12 / VOLUME
+    lever = np.sin(heel) * (radius * wall_sided - DRAFT / 2 - 2.0)
+    assert found.righting[1:7] == pytest.approx(weight * lever, rel=1e-3)  # for the soundings
+    stiffness = np.diag(ballast.free_surface_stiffness(1.0))[3:5]
+    assert stiffness == pytest.approx(
+        [-1025 * 30 * WIDTH**3 / 12, -1025 * WIDTH * 30**3 / 12], 1e-3
+    )
+
+
+def test_compartments_are_filled_one_after_the_other():
+    _, ballast = box_with_water(compartment_size=10.0, fill=0.4)
+    fills = sorted(part.mass / part.capacity for part in ballast.compartments)
+    # Of 3 by 4 compartments, the two in the middle come first, and then the four beside them.
+    assert fills == pytest.approx([0.0] * 6 + [0.7] * 4 + [1.0] * 2, abs=0.01)
+    assert np.diag(ballast.free_surface_stiffness(1.0))[3] == pytest.approx(-4 * 1025e4 / 12, 1e-3)
+
+
+def test_the_areas_end_where_an_opening_is_immersed():
+    opening = np.array([[0.0, -WIDTH / 2, 3.0]])
+    found = intact_stability(
+        BOX,
+        volume=VOLUME,
+        weight=1.0,
+        centre_height=CENTRE_HEIGHT,
+        wind_moment=1.5,
+        openings=opening,
+    )
+    limit = np.arctan(3.0 / (WIDTH / 2))  # a wall-sided hull heels about its centre line
+    ratio = quad(box_lever, 0, limit)[0] / (1.5 * np.sin(limit))
+    assert np.degrees(found.direction) == pytest.approx(270)
+    # The curves are interpolated between angles 2° apart.
+    assert (found.heel[-1], found.area_ratio) == pytest.approx((limit, ratio), rel=3e-3)
+
+
+@pytest.mark.parametrize(("diameter", "deck"), [(1.0, 4.0), (6.0, 4.0), (10.0, 20.0)])
+def test_a_post_on_a_column_does_not_raise_its_deck(diameter, deck):
+    members = (
+        families.cylinder("column", -20.0, 4.0, 13.0),
+        families.cylinder("top", 4.0, 20.0, diameter),
+    )
+    assert replace(BOX, members=members).deck_points.tolist() == [[0, 0, deck]]
 
 
 @pytest.mark.parametrize("hull", [families.oc4(), families.barge(40.0, 40.0, 5.0, moonpool=16.0)])

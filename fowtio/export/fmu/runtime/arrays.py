@@ -64,9 +64,10 @@ UNBOUNDED = 1e300
 DATA_FILE = "resources/model.bin"
 MAGIC = b"fowtio\0\3"  # the last byte is the version of the format
 RANK = 5
-# Significant bits. Wave loads keep five digits. The rounding errors of the factors of random loads
-# average out, so 0.2 % is enough for each. Splines of the moorings are differentiated twice.
-_WAVE_BITS, _NOISE_BITS, _SPLINE_BITS = 16, 8, 29
+# Significant bits. A wave load keeps five digits of its largest value. The rounding errors of the
+# factors of a random load average out, so three digits of the largest factor are enough. Splines of
+# the moorings are differentiated twice.
+_WAVE_BITS, _NOISE_BITS, _SPLINE_BITS = 16, 10, 29
 
 
 def model_arrays(d: Description) -> dict:
@@ -212,7 +213,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "omega": sea.omega,
         # Each load drives one input, or column, of the state space.
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
-        "force": with_bits(np.dstack([sea.force, np.ones(sea.force.shape[:2])]), _WAVE_BITS),
+        "force": _wave_loads(np.dstack([sea.force, np.ones(sea.force.shape[:2])])),
         # The first of the loads that hold the linearised drag of the waves, or -1.
         "exciting_drag": _positions(sea.columns, EXCITING_DRAG[:1]),
         "drift": sea.drift + 0j,
@@ -224,6 +225,11 @@ def _sea(d: Description, sea: SeaTable) -> dict:
     }
 
 
+def _wave_loads(loads: np.ndarray) -> np.ndarray:
+    """Return wave loads (headings, frequencies, loads) as complex numbers with fewer digits."""
+    return with_bits(loads + 0j, _WAVE_BITS, axis=(0, 1))
+
+
 def _noise(d: Description, table: NoiseTable) -> dict:
     """Return the arrays of random loads, in the single precision that their synthesis has.
 
@@ -233,7 +239,7 @@ def _noise(d: Description, table: NoiseTable) -> dict:
     return {
         "column": indices(d.columns, table.columns),
         "edges": table.edges,
-        "factor": with_bits(table.factor + 0j, _NOISE_BITS),
+        "factor": with_bits(table.factor + 0j, _NOISE_BITS, axis=1),
         "scale": table.scale,
     }
 
@@ -254,7 +260,7 @@ def _morison(d: Description, table: MorisonTable) -> dict:
     arrays = {
         "wavenumber": table.wavenumber,
         "profile": table.profile,
-        "exciting": with_bits(table.exciting + 0j, _WAVE_BITS),
+        "exciting": _wave_loads(table.exciting),
         "drift": table.drift + 0j,  # the runtime expects complex numbers
     }
     return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))

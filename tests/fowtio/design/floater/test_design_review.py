@@ -61,10 +61,11 @@ def test_crests_above_the_columns_fail_unless_they_are_allowed(loads):
 def test_the_moments_of_the_stability_are_those_of_init(new, loads):
     stability, floater = loads.stability, new.platform
     weight = floater.hull.volume * 1025 * 9.80665
-    # The metacentric height of `init` omits the pull of the lines, which acts near the centre of
-    # gravity. Its thrust is that of the rotor table, without the tower's drag.
+    # The first point of the curve lies at 2°, and circles have 12 corners. The thrust of `init` is
+    # that of the rotor table, without the tower's drag.
     lever = stability.righting[1] / weight / np.sin(stability.heel[1])
-    assert lever == pytest.approx(floater.metacentric_height, rel=0.05)
+    assert lever == pytest.approx(floater.metacentric_height, rel=0.01)
+    assert loads.loads.model.metacentric_height == pytest.approx(lever, rel=0.01)
     arm = new.turbine.structure.hub_height - floater.hull.fairleads[0, 2]
     assert stability.heeling[0] == pytest.approx(new.turbine.thrust * arm, rel=0.1)
     row = loads.criteria["Intact stability"]
@@ -80,3 +81,32 @@ def test_designed_chains_corrode(new):
     # 0.4 mm a year take 10 mm of 150 mm, and half of that at the middle of the life.
     assert corroded.breaking_load / fresh.breaking_load == pytest.approx((140 / 150) ** 2)
     assert corroded.area / fresh.area == pytest.approx((145 / 150) ** 2)
+
+
+def test_a_lifted_drag_anchor_fails_and_a_pile_does_not(new):
+    # A current of 3 m/s adds about 4 MN, for which the chains were not sized.
+    case = replace(STORM, current=fowtio.Current(depth_independent=3.0))
+    study = fowtio.load(new.study)
+    settings = FatigueSettings(as_is=True)
+    with_drag = fowtio.fatigue_study(study, cases=[case], settings=settings)
+    assert any(anchor.uplift for anchor in with_drag.moorings.anchors)
+    assert with_drag.criteria["Anchor uplift"].result == "failed"
+    with_piles = fowtio.fatigue_study(
+        study, cases=[case], settings=replace(settings, anchors="pile")
+    )
+    assert "Anchor uplift" not in with_piles.criteria
+
+
+def test_the_free_surfaces_of_a_barge_act_in_its_deck_and_in_its_one_metacentric_height(tmp_path):
+    barge = 'kind = "barge"\nlength = 44.0\nwidth = 44.0\ndraft = 7.0\n[platform]\nwall = 0.03\n'
+    (tmp_path / "hull.toml").write_text(barge + "ballast_density = 1025.0\ncompartment_size = 22.0")
+    new = fowtio.new_study(tmp_path / "hull.toml", tmp_path / "study", depth=150.0, tune=False)
+    model = fowtio.build(new.study)
+    # All four compartments are slack, because the ballast must stay in the centre.
+    second_moment = 4 * (22.0 - 0.03) ** 4 / 12
+    roll_and_pitch = np.diag(model.additional.stiffness)[3:5]
+    assert roll_and_pitch == pytest.approx(-1025 * 9.80665 * second_moment, rel=1e-4)
+    height = new.platform.solid_metacentric_height - second_moment / (44 * 44 * 7)
+    assert (new.platform.metacentric_height, model.metacentric_height) == pytest.approx(
+        [height] * 2, rel=2e-3
+    )  # the panels give the deck's hydrostatics

@@ -21,7 +21,8 @@ from fowtio.study.hull.panels import mesh_hydrostatics
 from model.conventions import move_matrix
 from model.sizing.families import semisubmersible
 from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import Compartment, MemberLayout
+from model.sizing.members import MemberLayout
+from model.sizing.tanks import TankLayout
 
 THREE_COLUMNS = (template_folder("hulls") / "members.toml").read_text(encoding="utf-8")
 POLYGON = 2e-4  # a circle has 96 corners, and its intersections differ by this much
@@ -83,8 +84,8 @@ def test_an_inclined_cone_has_the_volume_of_its_frustum_in_either_direction():
 
 def test_a_pontoon_ends_on_the_wall_of_a_column_in_either_order():
     column = member("column", (0, 0, -20), (0, 0, 10), (10, 10), wall=0.05)
-    tank = Compartment(density=1000.0)
-    pontoon = member("pontoon", (0, 0, -17), (25, 0, -17), (6, 4), compartments=(tank,))
+    tank = TankLayout(density=1000.0)
+    pontoon = member("pontoon", (0, 0, -17), (25, 0, -17), (6, 4), tanks=(tank,))
     column_steel = 100 * 30 - 9.9**2 * 29.9
     pontoon_steel = 24 * 20 - 5.96 * 3.96 * 19.98
     for hull in (hull_of(column, pontoon), hull_of(pontoon, column)):
@@ -113,9 +114,9 @@ def test_a_bulkhead_at_still_water_keeps_the_waterplane():
     ],
 )
 def test_a_barge_has_the_same_drag_and_tank_along_any_axis(first, second, sides):
-    tank = Compartment(density=1000.0)
-    hull = hull_of(member("barge", first, second, sides, wall=0.5, compartments=(tank,)))
-    assert sum(m.drag_area for m in hull.wetted) == pytest.approx(2.2 * 40 * 6)
+    tank = TankLayout(density=1000.0)
+    hull = hull_of(member("barge", first, second, sides, wall=0.5, tanks=(tank,)))
+    assert sum(m.drag_area() for m in hull.wetted) == pytest.approx(2.2 * 40 * 6)
     assert hull.filled(1e6, np.zeros(2)).tanks[0].capacity == pytest.approx(1000 * 29 * 39 * 9)
 
 

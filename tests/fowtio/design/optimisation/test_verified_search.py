@@ -9,12 +9,13 @@ import fowtio
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.criteria import first_basis
 from fowtio.design.optimisation.run import optimise_study
-from fowtio.design.optimisation.search import descend
+from fowtio.design.optimisation.slopes import descend
 from fowtio.lifetime.design_cases import site_load_cases
+from fowtio.lifetime.directions import Directions
 from model.sizing.cost import Prices, tower_cost
-from model.sizing.hull import Ballast, Tank
 from model.sizing.quantities import CRITERIA, Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
+from model.sizing.tanks import Ballast, Tank
 
 HULL = """kind = "semi"
 diameter = 12.0
@@ -55,7 +56,7 @@ def search_file(thickest=0.055):
     return SEARCH.format(thickest=thickest, spacing=thickest / 2)
 
 
-def hyperbola(path=None):
+def hyperbola(path=None, spacing=0.005):
     """Return the problem of the least x + 4 y with x y ≥ 4; no design has x y < 3.5."""
 
     def evaluate(designs):
@@ -65,20 +66,38 @@ def hyperbola(path=None):
         return Evaluation(names=names, values=values, violation=violation, reason=("",) * len(x))
 
     names = ("cost", "stress_utilisation")
-    variables = tuple(DesignVariable(name=n, lower=0.5, upper=5.5, spacing=0.005) for n in "xy")
+    variables = tuple(
+        DesignVariable(name=n, lower=0.5, upper=5.5, spacing=spacing, is_continuous=spacing < 0.1)
+        for n in "xy"
+    )
     space = DesignSpace(variables=variables, fixed={}, names=("x", "y"))
     return Archive(space=space, names=names, evaluate=evaluate, path=path)
 
 
 def least_cost(archive, start):
     limit = Constraint(quantity="stress_utilisation", relation="<=", limit=1.0)
-    descend(archive, "cost", [limit], archive.space.indices(start)[0], 0.2, budget=30)
+    descend(archive, "cost", [limit], archive.space.indices(start)[0], 0.4, budget=20)
     return archive.value("cost", archive.best("cost"))
 
 
-@pytest.mark.parametrize("start", [(5.5, 5.5), (1.9, 1.9), (1.0, 5.0)])
+@pytest.mark.parametrize("start", [(5.5, 5.5), (1.9, 1.9), (1.0, 5.0), (1.8, 1.8)])
 def test_the_descent_ends_within_one_per_cent_of_the_closed_form(start):
     assert 8 <= least_cost(hyperbola(), start) < 8.08  # at x = 4, y = 1
+
+
+def test_a_descent_on_a_coarse_grid_ends_at_a_best_point_of_that_grid():
+    # The next best points, (3, 1.5) and (5, 1), cost 9.
+    assert least_cost(hyperbola(spacing=0.5), (5.5, 5.5)) == 8
+
+
+def test_known_slopes_save_the_differences():
+    limit = [Constraint(quantity="stress_utilisation", relation="<=", limit=0.9)]
+    first, second = hyperbola(), hyperbola()
+    start = first.space.indices((4.5, 1.2))[0]
+    slopes = descend(first, "cost", limit, start, 0.4, budget=20)
+    descend(second, "cost", limit, start, 0.4, budget=2, known=slopes)
+    assert second.evaluated == 2
+    assert np.count_nonzero(second.indices[1] - start) == 2  # a step, and no difference
 
 
 @pytest.mark.extended
@@ -90,7 +109,7 @@ def test_a_descent_resumes_from_its_history(tmp_path):
 
 def test_few_load_cases_have_all_hours_the_largest_thrust_and_the_storm():
     cases = site_load_cases(fowtio.load_site("sardinia"))
-    *fatigue, thrust, storm, mirrored = first_basis(cases, rated_wind=11.0).cases
+    *fatigue, thrust, storm, mirrored = first_basis(cases, 11.0, Directions()).cases
     assert len(fatigue) == 3
     assert storm.parked.yaw_error == -mirrored.parked.yaw_error != 0
     assert sum(case.hours for case in fatigue) == pytest.approx(sum(case.hours for case in cases))
@@ -192,7 +211,7 @@ def test_a_descent_without_a_folder_finds_a_lighter_tower_with_a_stable_controll
     (tmp_path / "hull.toml").write_text(HULL)
     text = SEARCH.replace("wall 0 {thickest} {spacing}", "wall 0.03 0.08 0.005")
     constraint = "--- CONSTRAINTS ---\nQuantity Relation Limit\nloop_margin >= 0.05\n"
-    text = text.replace("best grid", "best cobyla").replace("--- STAGES", f"{constraint}--- STAGES")
+    text = text.replace("best grid", "best slopes").replace("--- STAGES", f"{constraint}--- STAGES")
     (tmp_path / "descent.opt").write_text(text)
     result = optimise_study(fowtio.load_optimisation(tmp_path / "descent.opt"))
     best = result.stages["best"]
