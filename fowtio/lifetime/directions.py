@@ -160,10 +160,15 @@ def _from_main(headings: np.ndarray, main: float) -> list[float]:
 def _main_heading(model: Model, along: np.ndarray) -> float:
     """Return the heading [rad] that has the bundle of lines nearest to the tower upwind.
 
-    Of the headings `along` the lines that a rotation makes equal, it is the one nearest to +x. If
-    the hydrodynamic coefficients cover none of them, it is +x itself.
+    Of lines that are equally near, one in a plane of symmetry is preferred. Of the headings
+    `along` the lines that a rotation makes equal, the result is the one nearest to +x. If the
+    hydrodynamic coefficients cover none of them, it is +x itself.
     """
-    of_line = main_heading(_anchors(model), _centre(model), model.reference_point[:2])
+    anchors, centre = _anchors(model), _centre(model)
+    headings = np.angle((centre - anchors[:, :2]) @ [1, 1j])
+    is_oblique = [not _are_equivalent(model, h - _SIDE_STEP, h + _SIDE_STEP) for h in headings]
+    anchors = anchors[np.argsort(is_oblique, kind="stable")]
+    of_line = main_heading(anchors, centre, model.reference_point[:2])
     of_bundle = along[np.abs(signed_angle(along - of_line)).argmin()]
     equal = [h for h in along if _are_equivalent(model, h, of_bundle, mirrored=False)]
     covered = (h for h in _from_main(np.array(equal), 0.0) if headings_cover(model.hydro, h))

@@ -1,6 +1,6 @@
 """Intact stability: the righting moment of a hull at large angles of heel, against the wind.
 
-Source: IMO MODU Code, sections 3.2 and 3.3.1; IMO Intact Stability Code (2008), part B, 3.1.
+Source: IMO MODU Code, sections 3.2 and 3.3.1; IMO Intact Stability Code, part B, 3.1.
 
 Theory: docs/reference/design_criteria.md#intact-stability
 """
@@ -92,7 +92,7 @@ def intact_stability(
     centre = np.append(hull.centre_of_buoyancy[:2], centre_height)
     # The directions turn with the hull, so that the result does not depend on its axes.
     x, y, _ = hull.fairleads[0] - centre if len(hull.fairleads) else (1.0, 0.0, 0.0)
-    directions = np.sort((np.arctan2(y, x) + _DIRECTIONS + 1e-9) % (2 * np.pi)).round(8)
+    directions = np.radians(np.sort(np.degrees(np.arctan2(y, x) + _DIRECTIONS).round(6) % 360))
     levers, levels = _levers_and_levels(hull.surface(_CORNERS), volume, centre, directions, _HEEL)
     righting = weight * levers
     for water in slack:

@@ -4,7 +4,7 @@ A tank is a space that the designer has assigned to ballast. Vertical bulkheads 
 water into compartments. A compartment that is neither empty nor full is called slack: its water
 runs to the low side when the hull heels, which reduces the stability.
 
-Source: IMO Intact Stability Code (2008), part B, section 3.1.
+Source: IMO Intact Stability Code, part B, section 3.1.
 
 Theory: docs/reference/hull_design.md#ballast-tanks
 """
@@ -33,7 +33,7 @@ _EMPTY, _FULL = 1e-6, 0.98  # filled fractions between which the IMO counts a fr
 _MOST_COMPARTMENTS = 400  # of one tank
 _SOUNDINGS, _LAYERS = 24, 240  # of a compartment: levels that are computed, and layers between them
 _TRIM_PENALTY = 1e3  # the cost of an unbalanced moment, far above that of raising any ballast
-_TIE_BREAK = 0.01  # m of elevation per metre from the centre of a tank, and per filled fraction
+_TIE_BREAK = 0.01  # m of elevation per metre of distance in plan, and per filled fraction
 _UP = np.array([0.0, 0.0, 1.0])
 
 
@@ -295,7 +295,11 @@ class TankSpace:
         """
         positions = np.round([part.centre @ self.axis for part in self.compartments], 2)
         shares = self.capacities / self.capacity
-        for compartment, position in zip(self.compartments, positions, strict=True):
+        # Of equally low compartments, those at the radius of gyration come first. The ballast then
+        # has nearly the inertia that it would have if it were spread over the whole tank.
+        radii = np.array([np.hypot(*(part.centre - self.centre)[:2]) for part in self.compartments])
+        ranks = np.abs(radii - np.sqrt(shares @ radii**2))
+        for compartment, position, rank in zip(self.compartments, positions, ranks, strict=True):
             if self.layout.along_axis:  # all such tanks become equally full
                 before, beside = shares[positions < position], shares[positions == position]
                 yield before.sum() + beside.sum() * fractions
@@ -303,8 +307,7 @@ class TankSpace:
                 # All its layers cost nearly the same, so it is full before the next one begins.
                 # It counts as lower than its floor, so that it precedes a column on the same keel.
                 floor, height = compartment.height[0], np.ptp(compartment.height)
-                from_centre = np.linalg.norm((compartment.centre - self.centre)[:2])
-                yield floor - height + _TIE_BREAK * (from_centre + fractions)
+                yield floor - height + _TIE_BREAK * (rank + fractions)
             else:
                 yield compartment.level(fractions * compartment.capacity)
 

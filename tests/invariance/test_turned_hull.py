@@ -53,7 +53,8 @@ def load_case(name, speed, height, period, **values):
 
 
 CASES = (
-    load_case("operation", 13.0, 3.0, 8.0, hours=8766.0, safety=1.35),
+    load_case("low", 8.0, 1.5, 7.0, hours=6766.0),
+    load_case("high", 14.0, 3.0, 8.0, hours=2000.0, safety=1.35),
     load_case("storm", 38.0, 9.0, 13.0, parked=Parked(idling=True), safety=1.35),
 )
 
@@ -74,9 +75,12 @@ def test_a_turned_hull_has_the_same_utilisations(tmp_path, turn):
         for angle in (0, turn)
     )
     assert np.degrees(turned.directions.main) == pytest.approx(turn)
-    expected = {name: row.utilisation for name, row in original.criteria.items()}
+    expected = {
+        name: row.utilisation for name, row in original.criteria.items() if row.limit is not None
+    }
+    assert len(expected) == 11
     # The wave excitation is interpolated between headings, and a life goes with a high power of it.
-    assert {n: row.utilisation for n, row in turned.criteria.items()} == pytest.approx(
+    assert {name: turned.criteria[name].utilisation for name in expected} == pytest.approx(
         expected, rel=0.03
     )
 

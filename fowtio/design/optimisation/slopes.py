@@ -64,6 +64,7 @@ def descend(
     index, values, slopes = trials.begin(start, known or {})
     longest, setbacks = radius, 0
     radius = _SMALLEST_RADIUS if repairs else longest
+    measured_at = index  # where the slopes were last taken from differences
     while np.isfinite(values).all() and len(trials.rows) < budget:
         if repairs and not _violation(values):
             break
@@ -75,7 +76,15 @@ def descend(
             target = planner.target(radius)
         gain = _merit(values, _PENALTY) - _merit(planner.predicted(target), _PENALTY)
         if gain < (0.0 if _violation(values) else _LEAST_GAIN) or np.array_equal(target, index):
-            break
+            # Slopes that were measured far away can hide a gain, so they are measured once more.
+            distance = np.abs(trials.scale.point(index) - trials.scale.point(measured_at)).max()
+            if distance < _DIFFERENCE or not trials.can_renew:
+                break
+            slopes = trials.renewed(
+                index, values, slopes, trials.differences(index, _DIFFERENCE / 3)
+            )
+            measured_at, radius = index, longest / 2
+            continue
 
         (found,) = trials.solve(target[None])
         step = trials.scale.point(target) - trials.scale.point(index)
@@ -89,8 +98,8 @@ def descend(
         setbacks = 0 if is_better else setbacks + 1
         if is_better:
             index, values = target, found
-        elif setbacks % 2 == 0 and len(trials.rows) + len(index) < budget:
-            slopes = trials.renewed(index, values, slopes, target - index)
+        elif setbacks % 2 == 0 and trials.can_renew:
+            slopes, measured_at = trials.renewed(index, values, slopes, target - index), index
         elif setbacks > 2 and radius == _SMALLEST_RADIUS:
             break
     return dict(zip(trials.names, slopes.T, strict=True))
@@ -213,6 +222,17 @@ class _Trials:
         """The names of the values."""
         return [self.objective, *(f"{c.quantity} {c.relation}" for c in self.constraints)]
 
+    @property
+    def can_renew(self) -> bool:
+        """Whether the budget allows new differences, and a step after them."""
+        return len(self.rows) + len(self.scale.span) < self.budget
+
+    def differences(self, index: np.ndarray, fraction: float) -> np.ndarray:
+        """Return steps (variables,) of the grid towards the middle, of a fraction of the ranges."""
+        first, last = self.scale.bounds
+        inwards = np.where(2 * index > first + last, -1, 1)
+        return inwards * np.maximum(np.round(fraction * (last - first)), 1).astype(int)
+
     def begin(self, start: np.ndarray, known: Slopes) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return the grid indices of the first design, its values, and the slopes there."""
         if all(name in known for name in self.names):
@@ -220,15 +240,13 @@ class _Trials:
             if np.isfinite(values).all():
                 return start, values, np.transpose([known[name] for name in self.names])
 
-        _, last = self.scale.bounds
-        inwards = np.where(2 * start > last, -1, 1)
-        steps = inwards * np.maximum(np.round(_DIFFERENCE * last), 1).astype(int)
+        steps = self.differences(start, _DIFFERENCE)
         neighbours = np.clip(start + np.diag(steps), *self.scale.bounds)
         log.info("the starting design, and one step in each variable")
         values, *_ = self.solve(np.vstack([start, neighbours]))
         if not np.isfinite(values).all():  # the search begins at the best design that has values
             others = np.vstack([neighbours, np.clip(start - np.diag(steps), *self.scale.bounds)])
-            others = np.vstack([others, last // 2])
+            others = np.vstack([others, self.scale.bounds.sum(axis=0) // 2])
             found = self.solve(others)
             best = np.argmin([np.nan_to_num(_merit(v, _USUAL_PRICE), nan=np.inf) for v in found])
             start, values = others[best], found[best]

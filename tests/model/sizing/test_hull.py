@@ -100,16 +100,12 @@ def test_the_draft_is_kept_and_the_stability_is_that_of_the_sum(diameter, radius
     weight = 9.80665 * (hull.steel_mass + f.ballast_mass + TEN_MW.mass) + f.mooring_pull
     # identity, rounding only
     assert weight == pytest.approx(1025 * 9.80665 * hull.volume, rel=1e-12)
-    # rotational stiffness of buoyancy and weights = (mass g) GM, plus what the lines' pull takes:
-    # an identity
+    # The stiffness of buoyancy and weights, of which the pull of the lines is one, is ρ g V GM.
     weights = -9.80665 * (f.body.mass * f.body.centre[2] + TEN_MW.mass * TEN_MW.height)
+    weights -= f.mooring_pull * hull.fairleads[0, 2]
     total = hull.hydrostatic_stiffness(1025, 9.80665)[4, 4] + weights
-    mass = f.body.mass + TEN_MW.mass
-    area, moment = hull.waterplane[3, 3], hull.waterplane[0, 0]
-    lever = (
-        (moment / hull.volume + hull.centre_of_buoyancy[2]) * (1025 * hull.volume - mass) * 9.80665
-    )
-    assert total == pytest.approx(mass * 9.80665 * f.metacentric_height + lever, rel=1e-9)
+    assert total == pytest.approx(weight * f.metacentric_height, rel=1e-9)
+    area = hull.waterplane[3, 3]
     assert area == pytest.approx(hull.hydrostatic_stiffness(1025, 9.80665)[2, 2] / (1025 * 9.80665))
 
 

@@ -113,7 +113,7 @@ def test_a_slack_rectangular_tank_reduces_the_righting_moment_by_its_closed_form
 def test_compartments_are_filled_one_after_the_other():
     _, ballast = box_with_water(compartment_size=10.0, fill=0.4)
     fills = sorted(part.mass / part.capacity for part in ballast.compartments)
-    # Of 3 by 4 compartments, the two in the middle come first, and then the four beside them.
+    # Of 3 by 4 compartments, two are filled, and then four that mirror each other.
     assert fills == pytest.approx([0.0] * 6 + [0.7] * 4 + [1.0] * 2, abs=0.01)
     assert np.diag(ballast.free_surface_stiffness(1.0))[3] == pytest.approx(-4 * 1025e4 / 12, 1e-3)
 

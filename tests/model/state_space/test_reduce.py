@@ -392,6 +392,7 @@ def test_modes_that_cancel_keep_more_digits(distance, fits_single):
 
 
 def test_rounding_keeps_the_significant_bits():
-    rounded = with_bits(np.array([np.pi * (1 - 1024j), 0.0]), 4)  # π is 11.001001... in binary
+    rounded = with_bits(np.array([np.pi * (1 - 0.3j), 0.0]), 4)  # π is 11.001001... in binary
     assert rounded.dtype == np.complex64
-    assert rounded.tolist() == [3.25 * (1 - 1024j), 0.0]
+    assert rounded.tolist() == [3.25 - 1j, 0.0]
+    assert with_bits(np.array([np.pi, np.pi / 4]), 4, axis=0).tolist() == [3.25, 0.75]

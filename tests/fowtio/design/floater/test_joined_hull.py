@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.load_case_points import modal_points
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.floater.from_hull import propose_study
 from fowtio.design.floater.hull_moorings import propose_moorings
@@ -84,7 +85,7 @@ def test_an_inclined_cone_has_the_volume_of_its_frustum_in_either_direction():
 
 def test_a_pontoon_ends_on_the_wall_of_a_column_in_either_order():
     column = member("column", (0, 0, -20), (0, 0, 10), (10, 10), wall=0.05)
-    tank = TankLayout(density=1000.0)
+    tank = TankLayout(density=1000.0, compartment_size=25.0)
     pontoon = member("pontoon", (0, 0, -17), (25, 0, -17), (6, 4), tanks=(tank,))
     column_steel = 100 * 30 - 9.9**2 * 29.9
     pontoon_steel = 24 * 20 - 5.96 * 3.96 * 19.98
@@ -210,9 +211,8 @@ def test_the_ballast_balances_a_turbine_on_any_column(tmp_path):
     """The masses in the columns cancel the moment of the turbine."""
     text = THREE_COLUMNS.replace('joint = "deck"', "joint = {radius = 46, azimuth = 60, z = 15}")
     new = proposed(tmp_path, text)
-    turbine, tanks = new.turbine.mass, new.platform.ballast.tanks
-    positions = {"column 1": (-46, 0), "column 2": (23, -39.837), "column 3": (23, 39.837)}
-    ballast = sum(t.mass * np.array(positions[t.member]) for t in tanks if t.member in positions)
+    turbine, tanks = new.turbine.mass, new.platform.ballast.compartments
+    ballast = sum(t.mass * np.array(t.centre) for t in tanks if t.member.startswith("column"))
     tower = turbine.mass * np.array([23 + turbine.forward, 39.837])
     # The pontoons are full, and their overlaps make them unequal by a few tonnes.
     assert ballast == pytest.approx(-tower, abs=0.005 * np.hypot(*tower))
@@ -236,7 +236,7 @@ def test_the_origin_changes_neither_moorings_nor_coefficients(tmp_path):
     assert moved.excitation[ahead, 20:, 2] == pytest.approx(expected, rel=1e-3)
 
     file = centred.hull
-    lines = propose_moorings(file, hull, centred.turbine, centred.load)
+    lines = propose_moorings(file, hull, centred.turbine, centred.load, centred.moorings.heading)
     assert lines.mooring.position - shift == pytest.approx(
         centred.moorings.mooring.position, abs=0.01
     )
@@ -263,7 +263,9 @@ def test_the_deck_of_a_tower_on_a_side_column_floats_upright_with_the_drag_of_it
 @pytest.mark.extended
 def test_oc4_as_members_has_the_periods_of_its_deck(tmp_path, oc4):
     new = fowtio.new_study(case_folder("oc4_bem") / "members.toml", tmp_path / "oc4", tune=False)
-    (point,) = assemble_study(fowtio.load(new.study), speeds=(0.0,)).points
+    # The deck of OC4 takes its water ballast as solid, so the free surfaces are left out here too.
+    solid = replace(fowtio.build(new.study), additional=None)
+    (point,) = modal_points(solid, [0.0]).points
     ours, deck = (
         dict(zip(p.modes.names, p.modes.frequency, strict=True)) for p in (point, oc4.points[0])
     )
@@ -321,12 +323,12 @@ def test_oc4_as_members_has_the_periods_of_its_deck(tmp_path, oc4):
         (
             'ballast = "variable"  ',
             "ballast = {span = [0, 0.1]}",
-            "do not fit into the compartments of 'column 1'",
+            "do not fit into the tanks of 'column 1'",
         ),
         (
             'ballast = "variable"  ',
             "ballast = [{span = [0, 0.6]}, {span = [0.5, 1]}]",
-            "compartments overlap",
+            "tanks overlap",
         ),
         (
             '0.035\nballast = "variable"',
@@ -356,13 +358,6 @@ def test_bad_input_names_its_member_or_joint(tmp_path, old, new, words):
     assert old in THREE_COLUMNS
     with pytest.raises(FowtioError, match=words):
         proposed(tmp_path, THREE_COLUMNS.replace(old, new))
-
-
-def test_members_need_their_extra(monkeypatch):
-    path = template_folder("hulls") / "members.toml"
-    monkeypatch.setattr("fowtio.study.hull.members.find_spec", lambda name: None)
-    with pytest.raises(FowtioError, match=r"\[hull\]"):
-        read_hull(path)
 
 
 def test_further_masses_are_added_with_their_copies(tmp_path):

@@ -291,7 +291,9 @@ def test_json_has_units_for_all_numbers(result, findings, tmp_path):
 
 def test_cost_items_sum_to_the_cost(result, findings):
     table = tables.cost_table(findings)
-    sums = table.rows[-1][2:]
+    sums = table.rows[-1][3::2]
+    assert sum(row[4] for row in table.rows[:-1]) == pytest.approx(100)  # the shares
+    assert table.rows[0][:3] == ("Steel of the hull", 0.5, "€/kg")  # table 24 of the thesis
     assert sums[0] == pytest.approx(result.reference_values["cost"], rel=1e-9)  # the same account
     assert sums[1] == pytest.approx(
         result.stages["ultimate"].archive.value("cost", result.stages["ultimate"].best), rel=1e-9

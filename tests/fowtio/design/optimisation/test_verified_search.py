@@ -74,8 +74,8 @@ def hyperbola(path=None, spacing=0.005):
     return Archive(space=space, names=names, evaluate=evaluate, path=path)
 
 
-def least_cost(archive, start):
-    limit = Constraint(quantity="stress_utilisation", relation="<=", limit=1.0)
+def least_cost(archive, start, allowed=1.0):
+    limit = Constraint(quantity="stress_utilisation", relation="<=", limit=allowed)
     descend(archive, "cost", [limit], archive.space.indices(start)[0], 0.4, budget=20)
     return archive.value("cost", archive.best("cost"))
 
@@ -86,8 +86,8 @@ def test_the_descent_ends_within_one_per_cent_of_the_closed_form(start):
 
 
 def test_a_descent_on_a_coarse_grid_ends_at_a_best_point_of_that_grid():
-    # The next best points, (3, 1.5) and (5, 1), cost 9.
-    assert least_cost(hyperbola(spacing=0.5), (5.5, 5.5)) == 8
+    # That point is (4, 1). The cheaper neighbour (3.5, 1) has the utilisation 1.14.
+    assert least_cost(hyperbola(spacing=0.5), (5.5, 5.5), allowed=1.05) == 8
 
 
 def test_known_slopes_save_the_differences():
