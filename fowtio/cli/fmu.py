@@ -69,7 +69,9 @@ def fmu(
     ] = None,
     wind_speed: Annotated[
         list[float] | None,
-        option("further operating point [m/s]; repeatable; default: cut-in to cut-out"),
+        option(
+            "wind speed beside that of the load case [m/s]; repeatable; default: cut-in to cut-out"
+        ),
     ] = None,
     moorings: Annotated[
         bool, option("mooring lines inside; without, their fairleads are connection points")

@@ -21,6 +21,7 @@ from fowtio.lifetime.load_cases import for_extremes, produces_power, signed_angl
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.building.source import source_of
 from fowtio.study.site import Site
+from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
 from model.hydro.strip.shape import MemberShape
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
@@ -52,6 +53,8 @@ class Directions:
         The headings along and between the lines that the hydrodynamic coefficients do not cover.
     equivalent_lines : (lines, lines) bool array, optional
         The lines that a symmetry exchanges, so that they have the same worst loads.
+    current : Current, optional
+        The current of the deck, which is turned with the load cases that have none of their own.
     """
 
     are_chosen: bool = False
@@ -61,15 +64,16 @@ class Directions:
     missing_along: tuple[float, ...] = ()
     missing_between: tuple[float, ...] = ()
     equivalent_lines: np.ndarray | None = None
+    current: Current | None = None
 
     def in_main(self, cases: Sequence[LoadCase]) -> Sequence[LoadCase]:
         """Return load cases along +x with the main heading."""
-        return [_turned(case, self.main) for case in cases] if self.main else cases
+        return [_turned(case, self.main, self.current) for case in cases] if self.main else cases
 
     def repeated(self, case: LoadCase, heading: float) -> LoadCase:
         """Return a load case of the main heading with another one [rad], and without hours."""
         name = f"{case.name}-{np.degrees(heading) % 360:.0f}deg"
-        return replace(_turned(case, heading - self.main), name=name, hours=0.0)
+        return replace(_turned(case, heading - self.main, self.current), name=name, hours=0.0)
 
     def governing_repeats(self, loads: LoadTable) -> list[LoadCase]:
         """Return the load cases that govern an extreme, in the `further` headings.
@@ -139,6 +143,7 @@ def directions_of(
         missing_along=tuple(heading for heading in missing if heading in on_lines),
         missing_between=tuple(heading for heading in missing if heading not in on_lines),
         equivalent_lines=_equivalent_lines(model),
+        current=None if model.current is None or model.current.still else model.current,
     )
 
 
@@ -190,14 +195,14 @@ def _equivalent_lines(model: Model) -> np.ndarray:
     return equivalent | equivalent.T
 
 
-def _turned(case: LoadCase, angle: float) -> LoadCase:
+def _turned(case: LoadCase, angle: float, of_deck: Current | None) -> LoadCase:
     """Return a load case with wind, waves and current turned by an angle [rad]."""
 
     def plus(direction: float) -> float:
         return float(signed_angle(direction + angle))
 
     sea, *more_seas = (replace(sea, heading=plus(sea.heading)) for sea in case.seas)
-    if current := case.current:
+    if current := case.current or of_deck:
         names = "sub_surface_heading", "near_surface_heading", "depth_independent_heading"
         current = replace(current, **{name: plus(getattr(current, name)) for name in names})
     return replace(
@@ -293,6 +298,8 @@ def _landmarks(model: Model) -> np.ndarray:
         members = model.designed_hull.members
     # Diagonal braces are too slender for their handedness to matter, so only the centres count.
     parts = [(*member.points(0.5), member.length, member.diameter) for member in members]
+    for box in (member for member in members if member.sides and member.upright):
+        parts += [(*corner, 0.0, 0.0) for corner in box.panels()[:4, 0]]  # those of its bottom
     middles = (mooring.position[mooring.end_a] + mooring.position[mooring.end_b]) / 2
     lines = np.column_stack([middles, mooring.length, mooring.mass_per_length])
     tower = (*model.reference_point, 0.0, 0.0)

@@ -154,7 +154,12 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Moor
     floater = MooredHull(
         hull=hull, mooring=mooring, at_rest=rest, body=body, ballast=ballast, turbine=turbine
     )
-    if (height := floater.metacentric_height) <= 0 and not has_tendons(mooring):
+    return require_upright(floater)
+
+
+def require_upright(floater: MooredHull) -> MooredHull:
+    """Return a floater; raise ValueError if it would capsize."""
+    if (height := floater.metacentric_height) <= 0 and not has_tendons(floater.mooring):
         remedy = "take a wider hull, denser ballast or more draft"
         if (solid := floater.solid_metacentric_height) > 0:
             remedy = f"it is {solid:.2f} m without free surfaces, so reduce compartment_size"

@@ -17,6 +17,7 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
+from model.conventions import even_angles
 from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
 from model.hydro.strip.shape import MemberShape, Solids, between, unit_stiffness
@@ -35,6 +36,7 @@ from model.sizing.tanks import (
 STEEL_DENSITY = 7850.0  # kg/m³
 CONCRETE_DENSITY = 2400.0  # kg/m³
 _BRACE = 0.3  # of the widest member at the surface; a thinner one is no column
+_SLIM_COLUMN, _RIM_POINTS = 10.0, 8  # m of radius; a wider column has air-gap points on its rim
 _JOINT = 0.05  # m; members with a smaller gap are attached to each other
 _POST = 0.6  # of the width of a column; a narrower member on top of it is no part of the column
 _DENSEST_CONCRETE = 4000.0  # kg/m³; denser walls are of steel
@@ -196,16 +198,36 @@ class Hull:
 
     @property
     def deck_points(self) -> NDArray:
-        """Air-gap points (points, 3) [m]: tops of round columns, and upper corners of boxes."""
-        at_surface = [m for m in self.members if not m.hole and m.bottom <= 0 < _corners(m)[0, 2]]
-        widest = max((member.diameter for member in at_surface), default=0.0)
+        """Air-gap points (points, 3) [m]: tops of the members at the surface, and below decks."""
+        members = [member for member in self.members if not member.hole]
+        at_surface = [m for m in members if m.bottom <= 0 < _corners(m)[0, 2]]
+        widest_brace = _BRACE * max((member.diameter for member in at_surface), default=0.0)
         points: list[NDArray] = []
         for member in at_surface:
-            if member.upright or member.diameter > _BRACE * widest:
-                top = self._top_segment(member)
-                points += list(_corners(top)[:4]) if top.sides else [top.end]
+            if member.upright or member.diameter > widest_brace:
+                points += list(self._top_points(self._top_segment(member)))
+        for member in members:
+            is_level_box = member.sides and not member.frame[2, 2]
+            if is_level_box and member.diameter > widest_brace and _corners(member)[-1, 2] > 0:
+                points += list(_corners(member)[4:])
         distinct = dict.fromkeys(tuple(point.round(6) + 0.0) for point in points)
         return np.reshape(list(distinct), (-1, 3))
+
+    def _top_points(self, member: Member) -> NDArray:
+        """Return the points (points, 3) [m] that stand for the top of a member."""
+        radius = member.size[1, 0] / 2
+        if member.sides:
+            return _corners(member)[:4]
+        if not member.frame[2, 2]:  # a horizontal tube
+            return np.array([member.start, member.end]) + np.outer(member.size[:, 0] / 2, [0, 0, 1])
+        if radius <= _SLIM_COLUMN or not member.upright:
+            return member.end[None]
+        # The pitch moves the rim of a wide top much more than its centre. The first point faces the
+        # nearest fairlead, so that the points turn with the hull.
+        to_fairleads = (self.fairleads - member.end)[:, :2] @ [1, 1j]
+        first = np.angle(min(to_fairleads, key=lambda way: round(abs(way), 3), default=1.0))
+        angles = first + even_angles(_RIM_POINTS)
+        return member.end + radius * np.column_stack([np.cos(angles), np.sin(angles), 0 * angles])
 
     def _top_segment(self, member: Member) -> Member:
         """Return the highest of the members that continue one along its axis, except posts."""
@@ -213,7 +235,7 @@ class Hull:
             *across, along = other.frame @ (member.end - other.start)
             contains_end = along > -_JOINT and np.hypot(*across) < other.diameter / 2
             is_parallel = other.frame[2] @ member.frame[2] > 0.95
-            is_post = other.size[0].min() < _POST * member.size[1].min()
+            is_post = other.size.min() < _POST * member.size[1].min()
             rises = other.end[2] > member.end[2]
             if contains_end and is_parallel and rises and not (is_post or other.hole):
                 return self._top_segment(other)

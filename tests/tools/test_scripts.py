@@ -338,6 +338,11 @@ SHORT_FORMS = [
         "source_results pictures", writes=["docs/figures/inputs.png", "docs/figures/added_mass.png"]
     ),
     ShortForm(
+        "source_searches",
+        "tuscany fatigue fowtio # # ... tuscany fatigue # #",
+        {"SITES": ["tuscany"]},
+    ),
+    ShortForm(
         "tower_sections out",
         "TwrMy@53.82m # # # # ... TwrMxy@30m # #",
         {"PERIOD": 20.0, "TRANSIENT": 0.0},

@@ -12,8 +12,9 @@ import numpy as np
 import fowtio
 from fowtio.design.optimisation.run import OptimisationResult
 from fowtio.parallel import workers
-from validation.scripts.source_results import SITES, show
+from validation.scripts.source_results import show
 
+SITES = ("tuscany", "sardinia")
 DIMENSIONS = ("column [m]", "radius [m]", "draft [m]", "anchors [m]", "lines [m]")
 QUANTITIES = {"moment [MN m]": "tower_moment:rated", "cost [M€]": "cost", "damage": "damage"}
 PUBLISHED = {"ultimate": "first", "pareto": "1", "fatigue": "third"}

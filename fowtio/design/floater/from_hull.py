@@ -49,7 +49,7 @@ from model.reuse import cached_property
 from model.sizing.anchors import SAFETY
 from model.sizing.components import ROPES
 from model.sizing.cost import CostItem, anchor_design_load, anchor_kind, floater_cost, tower_cost
-from model.sizing.floater import MooredHull, float_hull
+from model.sizing.floater import MooredHull, float_hull, require_upright
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.tower_fe import tower_on_floater
@@ -205,6 +205,12 @@ class NewStudy:
             notes.append(
                 f"the centre of the fairleads lies {eccentricity:.0f} m beside the centre of"
                 " buoyancy; lines and copies repeat around the z axis, and not around the hull"
+            )
+        if (distance := np.hypot(*hull.centre_of_buoyancy[:2])) > np.cbrt(hull.volume) / 2:
+            notes.append(
+                f"offsets and heels are less accurate when the floater yaws by several degrees,"
+                f" because the origin lies {distance:.0f} m beside the centre of buoyancy; for a"
+                " design verdict, put the origin at the centre of the hull"
             )
         if abs(offset := self._offset_at_rest) > _NOTABLE_OFFSET:
             notes.append(
@@ -537,25 +543,28 @@ def _proposal(
         heading = design_heading(file, hull, turbine)
         load = turbine.thrust + water_load(file, hull, current, wave_height, heading)
         moorings = propose_moorings(file, hull, turbine, load, heading)
-        floater = float_hull(hull, turbine.mass, moorings.mooring)
+        floater = _with_known_masses(float_hull(hull, turbine.mass, moorings.mooring), file)
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
+    return NewStudy(
+        study=Path(f"{file.path.stem}.fowt"),
+        hull=file,
+        turbine=turbine,
+        platform=floater,
+        moorings=moorings,
+        load=load,
+        mounting=tuple(_mounting_notes(original, turbine)),
+    )
 
-    # A centre of mass or an inertia in the hull file replaces the computed one.
+
+def _with_known_masses(floater: MooredHull, file: HullFile) -> MooredHull:
+    """Return a floater with any centre of mass and inertia of its hull file; raise ValueError."""
     body, known = floater.body, file.platform
     if known["centre_of_mass"] is not None:
         body = replace(body, centre=np.append(body.centre[:2], known["centre_of_mass"]))
     if known["inertia"] is not None:
         body = replace(body, inertia=np.diag(known["inertia"]))
-    return NewStudy(
-        study=Path(f"{file.path.stem}.fowt"),
-        hull=file,
-        turbine=turbine,
-        platform=replace(floater, body=body),
-        moorings=moorings,
-        load=load,
-        mounting=tuple(_mounting_notes(original, turbine)),
-    )
+    return require_upright(replace(floater, body=body))
 
 
 def initial_cases(turbine: Turbine, site: Site | None) -> list[dict]:

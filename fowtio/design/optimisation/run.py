@@ -524,7 +524,9 @@ def _result(
 
 def why_infeasible(archive: Archive, constraints: Sequence[Constraint]) -> str:
     """Return the most frequent faults of a search without a feasible design."""
-    faults = (f"{n} fail at {what}" for what, n in failed_constraints(archive, constraints)[:4])
+    faults = (
+        f"{n} first fail at {what}" for what, n in failed_constraints(archive, constraints)[:4]
+    )
     return f"no design is feasible; of {len(archive.violation)} designs {'; '.join(faults)}"
 
 

@@ -78,7 +78,10 @@ def active_limits(stage: StageResult) -> list[str]:
     """Return the constraints and the bounds of variables at which a stage's design lies."""
     short = {name: lowered(text) for name, text in CRITERIA.items()}
     short |= {BALLAST_RESERVE: "ballast for draft and trim", TOWER_FIT: "width below the tower"}
-    active = [short.get(c.quantity) or lowered(bound(c)) for c in binding(stage, ())]
+    # A quantity that no variable changes limits nothing.
+    values = {c: stage.archive.value(c.quantity) for c in binding(stage, ())}
+    limiting = [c for c, v in values.items() if len(v) < 2 or np.nanmin(v) != np.nanmax(v)]
+    active = [short.get(c.quantity) or lowered(bound(c)) for c in limiting]
     for variable, index in zip(
         stage.space.variables, stage.archive.indices[stage.shown], strict=True
     ):

@@ -219,8 +219,9 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     title, note = f"Stage {name}: constraints", "Margin in per cent of the limit."
     if stage.verification:
         note += (
-            " The values are those of the verdict, with the largest effect of known deficits. A"
-            " margin or a damping is scaled so that it is 1 at its limit."
+            " The values are those of the verdict, with the largest effect of known deficits."
+            " Anchor uplift, frequency margin, damping and ropes on the seabed have another scale"
+            " than in the verdict. It changes smoothly with the design, and is also 1 at the limit."
         )
     return Table(
         name=f"constraints_{name}", title=title, columns=heads, rows=tuple(rows), note=note

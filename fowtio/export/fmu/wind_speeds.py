@@ -35,10 +35,15 @@ def cases_at_wind_speeds(
     let the wind vary.
     """
     wind_varies = operates(exported) and ("wind" in groups or "turbulence" in groups)
+    if speeds and not operates(exported):
+        raise ModelError(
+            f"wind speeds need a load case in operation, but the turbine does not operate in"
+            f" {exported.name!r}. If a deck should operate, fowtio check tells why it has no wind."
+            " To give the wind yourself, write a study with fowtio init --deck"
+        )
     if speeds and not wind_varies:
         raise ModelError(
-            "wind speeds need a load case in operation and the inputs wind or turbulence; the load "
-            f"case is {exported.name!r} and the inputs are {', '.join(groups)}"
+            f"wind speeds need the inputs wind or turbulence; the inputs are {', '.join(groups)}"
         )
     if not all(0 < speed < np.inf for speed in speeds or ()):
         raise ModelError(f"the wind speeds are {speeds}; expected positive numbers in m/s")

@@ -194,7 +194,7 @@ def _needed_wall(tube: TubeSection, utilisation: Callable[[TubeSection], float])
         return tube.thickness
     if excess(thickest) > 0:
         return thickest
-    return scipy.optimize.brentq(excess, tube.thickness, thickest, rtol=1e-3)
+    return scipy.optimize.brentq(excess, tube.thickness, thickest, rtol=1e-5)
 
 
 def base_station(loads: LoadTable, settings: FatigueSettings) -> TowerStation:

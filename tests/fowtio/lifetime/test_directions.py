@@ -82,6 +82,12 @@ def test_given_directions_are_not_completed(model):
     assert directions_of(model, None, [RATED], "worst").further == pytest.approx([np.pi / 3])
 
 
+def test_the_current_of_the_deck_turns_with_the_wind(model):
+    in_current = replace(model, current=fowtio.Current(sub_surface=1.0))
+    repeat = directions_of(in_current, SITE, [RATED]).repeated(RATED, 1.0)
+    assert (repeat.wind_heading, repeat.current.sub_surface_heading) == pytest.approx((1.0, 1.0))
+
+
 @pytest.mark.extended
 def test_the_verdict_has_the_largest_offset_of_all_directions(model):
     settings = FatigueSettings(as_is=True)

@@ -144,6 +144,24 @@ def test_a_post_on_a_column_does_not_raise_its_deck(diameter, deck):
     assert replace(BOX, members=members).deck_points.tolist() == [[0, 0, deck]]
 
 
+def test_a_cone_on_a_column_does_not_raise_its_deck():
+    cone = replace(families.cylinder("cone", 4.0, 20.0, 13.0), end_diameter=5.0)
+    members = families.cylinder("column", -20.0, 4.0, 13.0), cone
+    assert replace(BOX, members=members).deck_points.tolist() == [[0, 0, 4]]
+
+
+def test_a_round_barge_has_its_air_gap_at_the_rim():
+    points = replace(BOX, members=(families.cylinder("barge", -7.0, 6.0, 44.0),)).deck_points
+    assert np.hypot(*points[:, :2].T) == pytest.approx([22.0] * 8)
+
+
+def test_a_deck_box_has_its_air_gap_at_its_underside():
+    column = families.cylinder("column", -20.0, 15.0, 13.0)
+    ends = {"start": np.array([0.0, 0.0, 11.0]), "end": np.array([40.0, 0.0, 11.0])}
+    box = replace(column, sides=(10.0, 4.0), **ends).resized(np.array([[10.0, 4.0]] * 2))
+    assert sorted(replace(BOX, members=(column, box)).deck_points[:, 2]) == [9, 9, 9, 9, 15]
+
+
 @pytest.mark.parametrize("hull", [families.oc4(), families.barge(40.0, 40.0, 5.0, moonpool=16.0)])
 def test_the_first_lever_is_that_of_the_metacentric_height(hull):
     heel, centre = np.radians([0.5]), np.array([*hull.centre_of_buoyancy[:2], -2.0])
