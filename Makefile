@@ -1,4 +1,4 @@
-# make demo: analyse, validate and export the bundled example.  make test: all checks and tests.  Both install what they need.
+# make demo: analyse, validate and export the bundled example.  make test: the quick tests.  Both install what they need.
 PYTHON ?= python3
 OLDEST_PYTHON ?= python3.11
 VENV ?= .venv
@@ -20,7 +20,7 @@ PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dis
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # modules are compiled when they are first used; most never are
 
-.PHONY: demo test logged-static pytest static openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows wheel release clean
+.PHONY: demo test static openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows wheel release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
@@ -51,18 +51,10 @@ $(VENV)/.complete: $(VENV)/.tested
 demo: $(VENV)/.fmu
 	@$(BIN)/python validation/demo.py "$(OUT)"
 
-# The static checks run beside pytest, and their output follows its summary.
 test: $(VENV)/.tested
-	@mkdir -p build
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going logged-static pytest; status=$$?; \
-	    cat build/static.log; exit $$status
-
-logged-static:
-	@$(MAKE) static > build/static.log 2>&1
-
-pytest: $(VENV)/.tested
 	@$(PYTEST) $(PYTEST_OPTIONS)
 
+# Style, layers of imports, types, and the manual with warnings as errors
 static: $(VENV)/.tested
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .

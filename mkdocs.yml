@@ -112,6 +112,7 @@ nav:
           - Files, linearisations and errors: reference/api/api_files.md
           - Time series, lifetime and design: reference/api/api_design.md
           - Forces and bodies: reference/api/api_forces.md
+      - Stable interfaces: reference/stability.md
       - Upgrading: reference/upgrading.md
   - Theory:
       - Equations of the model: theory/theory.md
@@ -127,8 +128,8 @@ nav:
       - Long-term statistics: theory/long_term.md
       - Bibliography: theory/bibliography.md
   - Validation:
-      - Blind test: validation/blind.md
-      - Scorecard: validation/validation.md
+      - Accuracy against OpenFAST: validation/validation.md
+      - New load cases: validation/blind.md
       - Hydrodynamics, moorings and hull: validation/floater_validation.md
       - Turbine, controller and events: validation/turbine_validation.md
       - Turbines from linearisation files: validation/linearisations.md

@@ -10,6 +10,8 @@ from __future__ import annotations
 import argparse
 import os
 import re
+import subprocess
+import sys
 import time
 from dataclasses import replace
 from pathlib import Path
@@ -20,7 +22,15 @@ from speed_page import printed_block
 ROOT = Path(__file__).resolve().parents[1]
 ONE_THREAD = dict.fromkeys(("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"), "1")
 LARGE = ROOT / "validation/scorecard/semi_15mw/main.fst"
-OPENFAST_SECONDS = 20.0  # simulated; the time for one hour is extrapolated from them
+OPENFAST_SECONDS = 100.0  # simulated; the time for one hour is extrapolated from them
+STUDY = f"""------- FOWTIO STUDY FILE -------
+The load case of the comparison with OpenFAST
+"{LARGE.as_posix()}"  Deck
+------- LOAD CASES -------
+Name  WindSpeed  Turbulence  Hs   Tp
+op18  18         B           4.5  11.5
+END
+"""
 
 
 def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
@@ -37,10 +47,24 @@ def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
     return raft["setup_s"] + raft["case_s"], own["setup_s"] + own["case_s"]
 
 
-def beside_openfast() -> tuple[float, float]:
-    """Return the times of the 15 MW case: one hour in OpenFAST, and fowtio without any reuse.
+def whole_command(folder: Path) -> float:
+    """Return the processor time of `fowtio run` for the 15 MW case, with start-up and report."""
+    study = folder / "op18.fowt"
+    study.write_text(STUDY, encoding="utf-8")
+    command = [sys.executable, "-m", "fowtio", "run", study, "--quiet", "-o", folder / "results"]
+    before = os.times()
+    subprocess.run(command, check=True, env=os.environ | {"FOWTIO_REUSE": "0"})
+    after = os.times()
+    return (
+        after.children_user + after.children_system - before.children_user - before.children_system
+    )
 
-    OpenFAST's time excludes its initialisation, the transient and TurbSim.
+
+def beside_openfast() -> tuple[float, float, float]:
+    """Return the times of the 15 MW case in OpenFAST, in fowtio, and as a whole command of fowtio.
+
+    OpenFAST's time is that of one hour, without its initialisation, the transient and TurbSim.
+    fowtio reuses nothing.
     """
     import fowtio
     from fowtio.cache import without_reuse
@@ -59,7 +83,9 @@ def beside_openfast() -> tuple[float, float]:
         start = time.process_time()
         fowtio.analyse(fowtio.build(LARGE), [case])
         own = time.process_time() - start
-    return float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS, own
+        command = whole_command(folder)
+    hour = float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS
+    return hour, own, command
 
 
 def main() -> None:
@@ -70,11 +96,15 @@ def main() -> None:
     parser.add_argument("--accept", action="store_true", help="write the table into the manual")
     options = parser.parse_args()
     os.environ.update(ONE_THREAD)
+    hour, load_case, command = beside_openfast()
     with printed_block("peers", accept=options.accept):
         print(f"{'Processor time [s]':44}{'other':>9}{'fowtio':>9}{'speed-up':>10}")
         for name, (other, own) in {
-            "RAFT: OC4 parked, 80 frequencies": beside_raft(options.environments, options.repeat),
-            "OpenFAST: 15 MW case, one hour": beside_openfast(),
+            "OpenFAST's hour, fowtio's load case": (hour, load_case),
+            "OpenFAST's hour, fowtio's whole command": (hour, command),
+            "RAFT's load case, fowtio's load case": beside_raft(
+                options.environments, options.repeat
+            ),
         }.items():
             print(f"{name:44}{other:9.2f}{own:9.2f}{other / own:10.0f}")
 

@@ -29,7 +29,7 @@ import importlib.util
 import warnings
 from pathlib import Path
 
-__version__ = "0.9.0"
+__version__ = "1.0.0"
 
 
 def _public_names() -> dict[str, str]:

@@ -30,4 +30,4 @@ jobs:
           python-version: ${{ matrix.python }}
           cache: pip
           cache-dependency-path: requirements.lock
-      - run: make test
+      - run: make --keep-going static test

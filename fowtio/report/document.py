@@ -109,13 +109,15 @@ class Section:
 
     The supplementary tables of `fold` are collapsed, and are printed only if the reader opens them.
     Assumptions and limits therefore belong in `content`. A section that is not `printed` appears
-    only on the screen.
+    only on the screen. A section that belongs to one load case has the name of that `case`; the
+    screen shows one load case at a time.
     """
 
     title: str
     content: Sequence[Block]
     fold: Sequence[Table | None] = ()
     printed: bool = True
+    case: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -136,9 +138,9 @@ class Cover:
     kind, origin : str
         Kind of analysis, and the study or file that was analysed.
     lead : str
-        Opening paragraph.
-    portrait : Figures or None
-        A figure above the cards, small enough for the first screen.
+        A paragraph on what was analysed. It follows the result.
+    cards, verdicts, opening
+        The result, in this order. It should fit on the first screen.
     one_page : bool
         The cover is printed as a page of its own, and errors and warnings follow it.
     for_client : bool
@@ -155,7 +157,7 @@ class Cover:
     commission: Commission | None = None
     lead: str = ""
     verdicts: Sequence[Verdict] = ()
-    portrait: Figures | None = None
+    opening: Sequence[Block] = ()
     cards: Sequence[Card] = ()
     tables: Sequence[Block] = ()
     one_page: bool = False

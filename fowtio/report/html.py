@@ -72,7 +72,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         remedies = [str(alert) for alert in causes if alert.remedy]
         causes = [replace(alert, remedy="") for alert in causes]
     verdicts = [replace(v, reason=typeset_numbers(v.reason)) for v in cover.verdicts]
-    portrait = page.blocks([cover.portrait])
+    opening = page.blocks(cover.opening)
     tables = page.blocks(cover.tables)
 
     # A client's report ends with the notes; any other has them before the appendix.
@@ -105,7 +105,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         verdicts=verdicts,
         alerts=_serious_html(causes),
         plausibility=plausibility(document.alerts),
-        portrait=portrait,
+        opening=opening,
         tables=tables,
         notes=printed - 1 if refers_to_notes else None,  # the number of that section
         sections=sections,
@@ -149,6 +149,7 @@ class _Page:
                 "title": section.title,
                 "html": html,
                 "printed": section.printed,
+                "case": section.case,
                 **self._fold(section),
             }
             for section in sections

@@ -71,18 +71,16 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
     )
 
 
-def case_overview(
-    comparisons: Sequence[Compared], channels: Sequence[str], lines: int = _LINES
-) -> HeatMap:
+def case_overview(comparisons: Sequence[Compared], channels: Sequence[str]) -> HeatMap:
     """Return the table of the first page, with one row for each case.
 
     Of very many cases, those with the worst verdicts keep their rows and their remarks, so that
-    the table has at most this number of `lines`.
+    the table has at most `_LINES` lines.
     """
     worst_first = sorted(comparisons, key=lambda c: list(_VERDICT_LEVELS).index(c.verdict))
-    shown = [c for c in comparisons if c in worst_first[: lines - 2]]
+    shown = [c for c in comparisons if c in worst_first[: _LINES - 2]]
     # A remark may need two lines.
-    remarked = [c for c in worst_first if c.verdict == FAIL][: (lines - len(shown)) // 2]
+    remarked = [c for c in worst_first if c.verdict == FAIL][: (_LINES - len(shown)) // 2]
     main = list(channels[:_CHANNELS])
     # Decay tests of several channels in one file have the same title.
     titles = [_name(comparison.evidence) for comparison in comparisons]

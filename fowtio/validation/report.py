@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from math import ceil
 from pathlib import Path
 
 import numpy as np
@@ -55,7 +54,9 @@ from fowtio.validation.statements import (
     brief_verdict,
     headline,
     limits,
+    main_verdict,
     reference_program,
+    verdict_remarks,
 )
 from fowtio.validation.study import StudyValidation, explained
 from model.environment.current import current_velocity
@@ -86,14 +87,9 @@ MEANING = {
     ),
 }
 _DETAILED_CASES = 8  # have figures of all channels; a report with more would be too large to send
-# The printed first page has this many lines for its tables and its figure, and for that alone.
-_PAGE_LINES, _FIGURE_LINES = 43, 21
-_VERDICT_WIDTH = 85  # characters of the verdict that take the height of such a line
-_FINDING_WIDTH = 105  # characters in a line of the table of the groups
 _NOT_PRINTED = (
-    "The PDF omits the sections on the single load cases, which give the errors, RAOs and spectra"
-    " of all channels. They end the HTML version of this report, and their"
-    " numbers are in the workbook."
+    "The PDF gives the RAOs and spectra of the main channels only. The other channels are at the"
+    " end of the HTML version of this report, and their numbers are in the workbook."
 )
 _SIGNATURES = Table(
     name="signatures",
@@ -111,7 +107,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     # Cases to which coefficients were fitted get a verdict of their own.
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
-    verdicts = [brief_verdict(study), *([headline(study, CALIBRATION)] if fitted else [])]
+    of_fitted = [headline(study, CALIBRATION)] if fitted else []
     groups = group_table(study.groups)
     deck = f", OpenFAST deck {source.deck.path.name}" if source.deck else ""
     return Document(
@@ -122,8 +118,13 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             origin=f"Study {source.study.path.name}{deck}",
             commission=source.study.commission,
             lead=_lead(study),
-            verdicts=verdicts,
-            tables=[groups, _overview(study), Figures(names=[_portrait(study)])],
+            verdicts=[main_verdict(study), *of_fitted],
+            opening=[
+                Figures(names=[_cover_figure(study)]),
+                groups,
+                " ".join(verdict_remarks(study)),
+            ],
+            tables=[_overview(study)],
             one_page=True,
             inputs=inputs,
             command=repeat_command(study.operating_points, "validate", "validation"),
@@ -138,7 +139,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             tables.summary(_all_compared(study)),
             groups,
             causes.causes_table(study.comparisons),
-            *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
+            *(f"{v.title}. {v.reason}" for v in (*of_fitted, brief_verdict(study))),
         ],
         sections=_sections(study, cases),
         closing=[f"To change the conditions, edit {source.study.path} and validate that study."]
@@ -183,14 +184,7 @@ def _all_compared(study: StudyValidation) -> list[Compared]:
 
 def _overview(study: StudyValidation) -> HeatMap:
     channels = [*overlays.main_channels(study.comparisons), *(d.channel for d in study.decays)]
-    return case_overview(_all_compared(study), list(dict.fromkeys(channels)), _room(study))
-
-
-def _room(study: StudyValidation) -> int:
-    """Return the lines that the verdicts leave on the first page."""
-    lines = sum(0.5 + ceil(len(group.statement) / _FINDING_WIDTH) for group in study.groups)
-    lines += len(brief_verdict(study).reason) / _VERDICT_WIDTH
-    return max(_PAGE_LINES - ceil(lines), 8)
+    return case_overview(_all_compared(study), list(dict.fromkeys(channels)))
 
 
 def _title(validation: StudyValidation, study: Study) -> str:
@@ -227,18 +221,19 @@ def _spectral(study: StudyValidation) -> list[SpectralValidation]:
     return [c for c in _validation_first(study) if isinstance(c, SpectralValidation)]
 
 
-def _portrait(study: StudyValidation) -> str:
-    """Return the name of the cover's figure; empty without room.
+def _cover_figure(study: StudyValidation) -> str:
+    """Return the name of the figure that opens the report.
 
-    It shows the load case with the most failures, or else that with the longest records.
+    It shows the load case with the most failures. Without failures it shows RAOs if there are any,
+    and prefers long records.
     """
-    rows = sum(3 if c.verdict == FAIL else 1 for c in _all_compared(study))
-    if rows + _FIGURE_LINES > _room(study):
-        return ""
+
+    def interest(case: SpectralValidation) -> tuple[int, bool, float]:
+        return case.failures, case.replay.rao is not None, len(case.files) * case.duration
+
     if spectral := _spectral(study):
         validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral
-        shown = max(validating, key=lambda c: (c.failures, len(c.files) * c.duration))
-        return overlays.overlay_name(shown)
+        return overlays.overlay_name(max(validating, key=interest))
     return overlays.IN_REGULAR_WAVES
 
 
@@ -298,12 +293,14 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         ),
         Section(
             "Errors of all channels",
-            [headline(study).reason, tables.summary(_all_compared(study)), *heat_maps],
+            [
+                headline(study).reason,
+                tables.summary(_all_compared(study)),
+                *heat_maps,
+                _NOT_PRINTED if comparisons else None,
+            ],
         ),
-        Section(
-            "Main channels in model and reference",
-            [*_main_channels(study), _NOT_PRINTED] if comparisons else [],
-        ),
+        *_main_channels(study),
         Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
         Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
         Section("Model", model),
@@ -323,17 +320,20 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
     ]
 
 
-def _main_channels(study: StudyValidation) -> Iterator[Block]:
-    """Yield the statistics, RAOs or spectra, phases and time series of each load case."""
+def _main_channels(study: StudyValidation) -> Iterator[Section]:
+    """Yield for each load case its statistics, RAOs or spectra, phases and time series."""
     program = reference_program(study).partition(" ")[0] or "reference"
-    on_cover = _portrait(study)
+    on_cover = _cover_figure(study)
     for comparison in _validation_first(study):
-        yield tables.main_values(comparison, overlays.main_channels([comparison]), program)
-        if overlays.overlay_name(comparison) != on_cover:
-            yield Figures(names=[overlays.overlay_name(comparison)])
-        yield Figures(group=overlays.main_group(comparison))
+        overlay = overlays.overlay_name(comparison)
+        content = [
+            tables.main_values(comparison, overlays.main_channels([comparison]), program),
+            Figures(names=[overlay]) if overlay != on_cover else None,
+            Figures(group=overlays.main_group(comparison)),
+        ]
+        yield Section(f"Main channels: {comparison.title}", content, case=comparison.title)
     if on_cover != overlays.IN_REGULAR_WAVES:
-        yield Figures(names=[overlays.IN_REGULAR_WAVES])
+        yield Section("RAOs in regular waves", [Figures(names=[overlays.IN_REGULAR_WAVES])])
 
 
 def _conditions(study: StudyValidation, comparison: Validation) -> str:
@@ -359,7 +359,9 @@ def _case_section(study: StudyValidation, comparison: Validation) -> Section:
         Figures(group=f"validation {comparison.title}"),
     ]
     title = f"{comparison.heading}: {comparison.verdict}"
-    return Section(title, content, fold=tables.details(comparison), printed=False)
+    return Section(
+        title, content, fold=tables.details(comparison), printed=False, case=comparison.title
+    )
 
 
 def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path]) -> list[Sheet]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from textwrap import shorten
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
@@ -163,8 +164,21 @@ def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
 
 def brief_verdict(study: StudyValidation) -> Verdict:
     """Return the verdict on the validation cases for a reader who sees only the first page."""
+    verdict = main_verdict(study)
+    return replace(verdict, reason=" ".join([verdict.reason, *verdict_remarks(study)]))
+
+
+def main_verdict(study: StudyValidation) -> Verdict:
+    """Return the verdict on the validation cases, and say which groups of channels agree."""
+    reason = " ".join(group_summary(study.groups)) or headline(study).reason
+    title = f"Validation: {study.verdict}"
+    return Verdict(result=COLOURS[study.verdict], title=title, reason=reason)
+
+
+def verdict_remarks(study: StudyValidation) -> list[str]:
+    """Return the sentences that explain the verdict, and say what it does not cover."""
     cases = study.cases()
-    parts = list(group_summary(study.groups)) or [headline(study).reason]
+    parts = []
     if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
         parts.append(f"The records have {first_few(lacking)}, which the model lacks.")
     validating = [c for c in study.comparisons if c.evidence.use == VALIDATION]
@@ -199,8 +213,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
         )
     if omitted := not_covered(study):
         parts.append(f"The verdict does not cover {'; '.join(omitted)}.")
-    title = f"Validation: {study.verdict}"
-    return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
+    return parts
 
 
 def _has_phases_off(comparison: Validation) -> bool:

@@ -1,5 +1,5 @@
 "use strict";
-// Charts of a report: values under the pointer, zoom, other axes. The curves' paths hold the data.
+// Charts of a report: values under the pointer, zoom, other axes, legends and enlargement. The curves' paths hold the data.
 const WORDS = { Hz: "Frequency [Hz]", "rad/s": "Frequency [rad/s]", s: "Period [s]" };
 const TO_HERTZ = { Hz: (v) => v, "rad/s": (v) => v / (2 * Math.PI), s: (v) => 1 / v };
 const FROM_HERTZ = { Hz: (f) => f, "rad/s": (f) => 2 * Math.PI * f, s: (f) => 1 / f };
@@ -177,7 +177,7 @@ function makeChart(chart) {
   function show(panel, p, from = null) {
     const at = value(panel.shown, p), unit = panel.shownUnit, [title] = [panel.svg.querySelector(".title").textContent];
     const words = unit === "s" ? `${digits(at)} s` : unit ? `${digits(at)} ${unit}, ${digits(1 / TO_HERTZ[unit](at))} s` : `${panel.x.label.split(" [")[0]} ${digits(at, 5)}`;
-    const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.marker && !c.area).map((curve) => {
+    const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.marker && !c.area && !c.path.classList.contains("off")).map((curve) => {
       const found = [...new Set(interpolate(panel, plot, curve, at).map((v) => digits(v)))].join(", ");
       return !found ? "" : `<div>${swatches[curve.key] || ""}<b>${found}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? escaped(names[curve.key]) : ""}</div>`;
     }).join("")).join("");
@@ -236,3 +236,49 @@ function makeChart(chart) {
 }
 
 document.querySelectorAll(".chart:not(.static)").forEach(makeChart);
+
+function onActivation(element, action) { // by a click or by the keyboard
+  element.tabIndex = 0;
+  element.addEventListener("click", action);
+  element.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" && event.key !== " ") return;
+    event.preventDefault();
+    action(event);
+  });
+}
+
+// An entry of a legend switches its curves off and on.
+for (const chart of document.querySelectorAll(".chart")) {
+  chart.querySelectorAll(".legend span").forEach((entry, key) => {
+    entry.setAttribute("role", "switch");
+    entry.setAttribute("aria-checked", "true");
+    onActivation(entry, () => {
+      const off = entry.getAttribute("aria-checked") === "true";
+      entry.setAttribute("aria-checked", String(!off));
+      chart.querySelectorAll(`path[data-key="${key}"]`).forEach((path) => path.classList.toggle("off", off));
+    });
+  });
+}
+
+// A click enlarges a plot to the size of the window, with its caption and legend.
+const closer = Object.assign(document.createElement("button"), { type: "button", className: "button close", textContent: "Close" });
+
+function closeEnlarged() {
+  document.querySelectorAll(".enlarged").forEach((element) => element.classList.remove("enlarged"));
+  closer.remove();
+}
+
+for (const plot of document.querySelectorAll("figure :is(.panel, .paper)")) {
+  let pressed = null;
+  plot.addEventListener("pointerdown", (event) => { pressed = event.clientX; });
+  onActivation(plot, (event) => {
+    const dragged = event.type === "click" && pressed !== null && Math.abs(event.clientX - pressed) > 4; // that zooms
+    if (dragged || plot.classList.contains("enlarged")) return;
+    const { width, height } = (plot.querySelector(":scope.paper > *") || plot).getBoundingClientRect();
+    plot.style.setProperty("--aspect", width / height);
+    for (const element of [plot, plot.closest("figure")]) element.classList.add("enlarged");
+    plot.closest("figure").prepend(closer);
+  });
+}
+closer.addEventListener("click", closeEnlarged);
+document.addEventListener("keydown", (event) => { if (event.key === "Escape") closeEnlarged(); });

@@ -68,11 +68,26 @@ def test_a_value_that_a_study_cannot_give_is_a_miss(scores):
 
 def test_the_summaries_give_the_sign_of_the_errors(scores):
     errors = accuracy.design_errors(*scores)
-    shares = {row[:2]: row[3:] for row in accuracy.readme_accuracy(errors).rows}
-    assert shares["deck", "operation"] == (50, 100, 0, 0)
-    assert shares["deck", "storm"] == (0, 0, 100, 0)
+    shares = {row[:2]: row[3:] for row in accuracy.pooled_table(errors).rows}
+    assert shares["deck", "operation"] == ("100 % (100 to 100 %)", "4.1 %")
+    assert shares["deck", "storm"] == ("0 % (0 to 0 %)", "50.0 %")
     bias = {row[:3]: row[3:] for row in accuracy.bias_table(-errors).rows}
     assert bias["deck", "storm", "Peak"] == pytest.approx((30, 1, 0, 1))
+
+
+def test_the_interval_counts_load_cases_and_not_channels():
+    """Half of 100 load cases agree in all channels, so the binomial interval is 40 to 60 %."""
+    rows = {(f"case {n}", f"T[{k}]"): {"std": 20.0 * (n % 2)} for n in range(100) for k in range(9)}
+    # One load case is one per cent.
+    assert accuracy.share_with_interval(table(rows), 10.0) == pytest.approx((50, 40, 60), abs=1)
+
+
+def test_a_peak_from_the_mean_has_the_larger_error():
+    """A maximum of 11.1 against 11 errs by 0.9 %, but its distance from a mean of 10 by 10 %."""
+    reference = {"mean_openfast": 10.0, "maximum_openfast": 11.0, "minimum_openfast": 9.5}
+    model = {"mean_fowtio": 10.0, "maximum_fowtio": 11.1, "minimum_fowtio": 9.5}
+    scores = accuracy.from_the_mean(table({(SPAR, "T[1]"): reference | model}))
+    assert list(scores.iloc[0][["maximum_error", "minimum_error"]]) == pytest.approx([10, 0])
 
 
 def test_large_errors_and_lacking_load_cases_are_named(scores):

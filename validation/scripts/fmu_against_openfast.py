@@ -61,7 +61,7 @@ class Pair(NamedTuple):
 
 
 def write_records(folder: Path) -> None:
-    """Run the release, the curtailment and the load case of the demo in OpenFAST."""
+    """Run the release and the curtailment in OpenFAST."""
     parked = fowtio.load(OC4 / "input" / "oc4.fst")
     release = Plan(event=Release(surge=RELEASE), duration=600.0, step=0.5)
     write_record(parked, release, folder / "release", "release_20m", _MOTIONS)
@@ -69,11 +69,6 @@ def write_records(folder: Path) -> None:
     operating = fowtio.load(OC4 / "oc4_operating.fowt")
     curtailment = Plan(cases=["op12"], duration=1200.0, transient=LEAD_IN)
     write_record(operating, curtailment, folder / "curtailed", "curtailed", _MOTIONS + _ROTOR)
-
-    demo_cases = fowtio.load(OC4 / "demo.fowt").cases
-    demo = Plan(cases=["above_rated"], duration=900.0, transient=150.0)
-    study = replace(operating, cases=demo_cases)
-    write_record(study, demo, folder / "demo", "above_rated", _MOTIONS + _ROTOR)
 
 
 def write_record(study, plan: Plan, folder: Path, name: str, channels: tuple[str, ...]) -> None:
@@ -195,7 +190,7 @@ def main() -> None:
         }
     errors = [(pair.mean_error, pair.std_error, pair.rms_error) for pair in pairs.values()]
     headings = ["error of the mean [%]", "error of σ [%]", "rms error over σ [%]"]
-    print_table(100 * pd.DataFrame(errors, pd.Index(pairs, name="trial"), headings))
+    print_table(100 * pd.DataFrame(errors, pd.Index(pairs, name="case"), headings))
 
 
 if __name__ == "__main__":

@@ -30,6 +30,8 @@ _SCREEN = "1100,1230"  # pixels
 # By figure: the commands, and the image or the page of a browser among the results of the last one.
 OF_COMMANDS = {
     "first_deck": (["run my_study/input/oc4.fst"], "rao_period.png"),
+    "first_report": (["run my_study/demo_design.fowt"], "report.html"),
+    "explorer": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "without_a_deck": ([f"validate {_OC4}/oc4_files.fowt"], "validation_*.png"),
     "code_to_code": (
         [

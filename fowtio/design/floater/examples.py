@@ -18,9 +18,9 @@ _OTHER_EXAMPLE = re.compile(r"(\.\./)+\w+/")
 EXAMPLES = {  # the study file, and the patterns of the files that it needs
     "oc4": (
         "oc4_deepcwind/oc4.fowt",
-        "demo.fowt oc4_operating.fowt input linearisation README.md reference/README.md "
+        "demo*.fowt oc4_operating.fowt input linearisation README.md reference/README.md "
         "reference/wn7_* reference/ww11_* reference/steady.outb reference/decay_*"
-        " reference/above_rated.outb",
+        " reference/op18*",
     ),
     "oc4_files": (
         "oc4_deepcwind/oc4_files.fowt",

@@ -18,7 +18,7 @@ from fowtio.openfast.report import InputSummary, with_changes
 from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, table_of
-from fowtio.results.report.campbell import campbell_drawing, campbell_section
+from fowtio.results.report.campbell import campbell_drawings, campbell_opening, campbell_section
 
 _MBC_LEAD = (
     "These are the modes of the system that was linearised, after the multi-blade coordinate (MBC)"
@@ -85,7 +85,8 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
     """Return the Campbell diagram, the remaining periodicity and all matrices."""
     diagram, points = result.campbell, result.points
     table = _point_table(points)
-    drawing = campbell_drawing(diagram, axis, max_frequency)
+    drawings = campbell_drawings(diagram, axis, max_frequency)
+    opening = campbell_opening(diagram, axis, max_frequency)
     files = [file for point in points for file in point.files]
     notes = [*_mass_sources(points), *notes_of(result.alerts)]
     modes = [_mode_table(point) for point in points]
@@ -96,17 +97,18 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
         cover=Cover(
             kind="Modal analysis of linearisation files",
             origin=with_count(len(files), "linearisation file"),
+            opening=opening,
             lead=_MBC_LEAD,
             inputs=files,
         ),
-        summary=[table, replace(diagram.tables(max_frequency)[0], whole=True)],
+        summary=[table, replace(diagram.tables(max_frequency)[0], whole=True), *opening],
         sections=[
             campbell_section(diagram, max_frequency),
             Section("Operating points", [table], fold=modes),
             Section("Assumptions and limits", [Bullets("", [*_MBC_LIMITS, *notes])]),
         ],
         sheets=[("Campbell", [table, *diagram.tables()]), ("Modes", modes)],
-        drawings=lambda: [drawing],
+        drawings=lambda: drawings,
         attachments={"mbc.mat": lambda path: write_mat(path, {"points": [*map(_arrays, points)]})},
         data={
             "campbell": diagram,

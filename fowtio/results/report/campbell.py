@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import product
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 import scipy
@@ -16,7 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio.report import chart
 from fowtio.report.chart import Axis, Chart, Curve, Marker, Panel, Plot
-from fowtio.report.document import Figures, Section
+from fowtio.report.document import Block, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.plot import chart_figure
 from fowtio.report.quantities import dof_label
@@ -107,6 +107,16 @@ class Campbell:
         ]
 
 
+class Crossing(NamedTuple):
+    """Where a mode has the frequency of a rotor harmonic. The speed is in the unit of the axis."""
+
+    mode: str
+    order: int
+    speed: float
+    frequency_hz: float
+    damping_ratio: float
+
+
 def condition_label(wind_speed: float, rotor_speed: float) -> str:
     """Return a label such as "8 m/s, 9.16 rpm"; an unknown wind speed (NaN) is omitted."""
     wind = "" if np.isnan(wind_speed) else f"{wind_speed:.4g} m/s, "
@@ -185,23 +195,72 @@ def campbell_of_points(operating_points: OperatingPoints) -> Campbell:
 
 
 def campbell_section(diagram: Campbell, max_frequency: float = MAX_FREQUENCY) -> Section:
-    """Return the section of a report that shows `campbell_drawing`."""
+    """Return the section of a report that shows the whole diagram of `campbell_drawings`."""
     frequency, damping, mac = diagram.tables(max_frequency)
-    return Section("Campbell diagram", [Figures(["campbell"]), frequency, damping], fold=[mac])
-
-
-def campbell_drawing(
-    diagram: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
-) -> Drawing:
-    """Return the diagram with its caption."""
-    return Drawing(
-        name="campbell",
-        group="modes",
-        title="Campbell diagram",
-        caption="Undamped natural frequencies and damping ratios in the fixed frame. Lines connect "
-        "modes of similar shape; they are dotted to standstill. Grey bands are rotor harmonics.",
-        figure=campbell_chart([diagram], axis, max_frequency),
+    return Section(
+        "Frequencies and damping", [Figures(["campbell"]), frequency, damping], fold=[mac]
     )
+
+
+def campbell_opening(
+    diagram: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
+) -> list[Block]:
+    """Return what opens a report: the frequencies of the structure, and the resonances."""
+    label, abscissae = _abscissae([diagram], axis)
+    crossings = rotor_crossings(diagram, abscissae[diagram], _below(diagram, max_frequency))
+    lightly_damped = f"with less than {100 * _RESONANT:g} % of damping"
+    figure = Figures(["resonances"])
+    if len(_turning(diagram, abscissae[diagram])[0]) < 2:
+        return [
+            figure,
+            "Crossings of rotor harmonics need two operating points with a turning rotor.",
+        ]
+    if not crossings:
+        return [f"No mode {lightly_damped} crosses a rotor harmonic between these points.", figure]
+    table = Table(
+        name="crossings",
+        title=f"Crossings of rotor harmonics by modes {lightly_damped}",
+        columns=columns("Mode", "Harmonic", label, "Frequency [Hz]", "Damping ratio [%]"),
+        rows=tuple(
+            (
+                dof_label(c.mode),
+                f"{c.order}P",
+                c.speed,
+                c.frequency_hz,
+                damping_cell(c.damping_ratio),
+            )
+            for c in crossings
+        ),
+        note="The rotor can excite a resonance at each crossing. The values are interpolated"
+        " linearly between the operating points.",
+    )
+    return [figure, table]
+
+
+def campbell_drawings(
+    diagram: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
+) -> list[Drawing]:
+    """Return the whole diagram, and its plot of the highest frequencies for the first screen."""
+    whole = campbell_chart([diagram], axis, max_frequency)
+    highest = whole.panels[-1]
+    return [
+        Drawing(
+            name="campbell",
+            group="modes",
+            title="Frequencies and damping of all modes",
+            caption="Undamped natural frequencies and damping ratios in the fixed frame. Lines"
+            " connect modes of similar shape; they are dotted to standstill. Grey bands are rotor"
+            " harmonics.",
+            figure=whole,
+        ),
+        Drawing(
+            name="resonances",
+            group="modes",
+            title="Campbell diagram",
+            caption="The lines are natural frequencies, and the grey bands are rotor harmonics.",
+            figure=replace(whole, panels=[replace(highest, plots=highest.plots[:1])]),
+        ),
+    ]
 
 
 def campbell_chart(
@@ -277,14 +336,17 @@ def _plots(abscissae: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axi
     if not (y_values < _PLATFORM_BAND).any():  # a harmonic above the highest mode matters too
         y_values = np.append(y_values, 2 * first.blades * one_p)
     y = chart.linear_axis(y_values, label="Frequency [Hz]")
-    orders = [n for n in (1, first.blades, 2 * first.blades) if (n * one_p < y.high).any()]
+    orders = [n for n in _harmonic_orders(first) if (n * one_p < y.high).any()]
     harmonics = [
         Curve(x=speeds, y=n * one_p, label=f"{n}P", colour=chart.PALE, width=5.0) for n in orders
     ]
 
     # Resonances and negative damping are marked.
-    rows = [first.names.index(name) for name in styles if name in first.names]
-    crossing_speed, crossing_hertz = rotor_crossings(first, abscissae[first], rows, orders).T
+    names = [name for name in styles if name in first.names]
+    rows = [first.names.index(name) for name in names]
+    crossings = rotor_crossings(first, abscissae[first], names)
+    crossing_speed = np.array([crossing.speed for crossing in crossings])
+    crossing_hertz = np.array([crossing.frequency_hz for crossing in crossings])
     label = f"crossing of a harmonic, with less than {100 * _RESONANT:g} % of damping"
     rings = _marks(crossing_speed, crossing_hertz, label, "circle", chart.INK)
     unstable_frequency, unstable_damping = _unstable_marks(first, abscissae[first], rows)
@@ -331,26 +393,29 @@ def _turning(diagram: Campbell, speeds: np.ndarray) -> tuple[list[int], np.ndarr
     return turning, np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
 
 
-def rotor_crossings(
-    diagram: Campbell, speeds: np.ndarray, rows: Sequence[int], orders: Sequence[int]
-) -> np.ndarray:
-    """Return speed and frequency (crossings, 2) where lightly damped modes cross rotor harmonics.
+def _harmonic_orders(diagram: Campbell) -> tuple[int, int, int]:
+    """Return the multiples of 1P that load the support structure most."""
+    return 1, diagram.blades, 2 * diagram.blades
 
-    The modes are `rows` of the diagram, and are interpolated linearly between the `speeds` of its
-    points. `orders` are the multiples of 1P.
+
+def rotor_crossings(diagram: Campbell, speeds: np.ndarray, modes: Iterable[str]) -> list[Crossing]:
+    """Return where the lightly damped ones among the named `modes` cross a rotor harmonic.
+
+    The modes are interpolated linearly between the `speeds` of the diagram's points.
     """
     turning, one_p = _turning(diagram, speeds)
     crossings = []
-    for row, order in product(rows, orders):
+    for mode, order in product(modes, _harmonic_orders(diagram)):
+        row = diagram.names.index(mode)
         frequency = diagram.frequency_hz[row, turning]
         line = np.stack([speeds[turning], frequency, diagram.damping_ratio[row, turning]], axis=1)
         # `line` has the speed, frequency and damping of the mode at each point. They are
         # interpolated to where its gap to the harmonic changes sign.
         gap = frequency - order * one_p
         for k in np.flatnonzero(gap[:-1] * gap[1:] < 0):
-            crossings.append(line[k] + (line[k + 1] - line[k]) * gap[k] / (gap[k] - gap[k + 1]))
-    resonant = [(speed, hertz) for speed, hertz, damping in crossings if damping < _RESONANT]
-    return np.reshape(resonant, (-1, 2))
+            at_crossing = line[k] + (line[k + 1] - line[k]) * gap[k] / (gap[k] - gap[k + 1])
+            crossings.append(Crossing(mode, order, *at_crossing.tolist()))
+    return [crossing for crossing in crossings if crossing.damping_ratio < _RESONANT]
 
 
 def _marks(

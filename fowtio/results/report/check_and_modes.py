@@ -21,7 +21,12 @@ from fowtio.results import tables
 from fowtio.results.checks import operating_point_alerts, second_order_sources
 from fowtio.results.checks.inputs import applied_coverage
 from fowtio.results.inputs import input_files, origin
-from fowtio.results.report.campbell import campbell_drawing, campbell_of_points, campbell_section
+from fowtio.results.report.campbell import (
+    campbell_drawings,
+    campbell_of_points,
+    campbell_opening,
+    campbell_section,
+)
 from fowtio.results.report.members import mode_drawing
 from fowtio.study.building.source import source_of
 from model.describe import quantity
@@ -76,6 +81,7 @@ def modes_document(operating_points: OperatingPoints) -> Document:
         cover=Cover(
             kind="Natural modes",
             origin=path.name if path else "Python model",
+            opening=campbell_opening(diagram),
             lead="These are the modes of the coupled floating turbine about its mean position. The"
             " damping excludes viscous drag, which depends on the sea state.",
             inputs=input_files(operating_points.model),
@@ -86,7 +92,7 @@ def modes_document(operating_points: OperatingPoints) -> Document:
         ],
         sheets=[("Campbell", diagram.tables()), ("Natural periods", periods)],
         drawings=lambda: [
-            campbell_drawing(diagram),
+            *campbell_drawings(diagram),
             *(mode_drawing(point) for point in operating_points.points[:1] if point.system.hull),
         ],
     )

@@ -151,7 +151,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             commission=source.study.commission if source else None,
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
-            portrait=Figures(group="system"),
+            opening=[Figures(group="system")],
             cards=[*_mode_cards(results), *_extreme_cards(loads, results.alerts)],
             tables=(_key_figures(results), tables.main_loads(loads), tables.conditions(results)),
             inputs=input_files(results.model),
@@ -221,12 +221,16 @@ def _drawings(results: StudyResults, members: Sequence[MemberCheck]) -> Iterator
 def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Section]:
     """Return the sections of the report; the workbook has the further tables."""
     loads = results.case_results
-    periods = [tables.natural_periods(results), tables.damping_with_drag(loads)]
+    periods = [
+        tables.periods_by_point(results),
+        tables.damping_by_point(results),
+        tables.damping_with_drag(loads),
+    ]
     terms = tables.mass_and_stiffness(results)
     assumptions = Bullets("Assumptions", tables.assumptions(results))
     return [
         Section("Response amplitude operators", [Figures(group="rao")]),
-        Section("Natural periods", periods),
+        Section("Natural periods", periods, fold=[tables.natural_periods(results)]),
         *map(_load_case_section, loads),
         Section(
             "Elastic hull",
@@ -249,6 +253,7 @@ def _load_case_section(item: LoadCaseResult) -> Section:
         f"Responses and loads: {name}",
         [text, tables.statistics_table(item), Figures(group=f"spectra {name}")],
         fold=[tables.standard_errors(item)],
+        case=name,
     )
 
 

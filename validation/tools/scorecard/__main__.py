@@ -197,7 +197,7 @@ def blind(
         bool, typer.Option("--simulate", help="simulate the stored hours again")
     ] = False,
 ) -> None:
-    """Repeat the blind test, and publish its scores. OpenFAST makes the missing records."""
+    """Score and publish the eight new load cases. OpenFAST makes the missing records."""
     out, program = output_folder(out, "blind"), find_program(None)
     cases = list(blind_cases(out, only))
     if not cases:

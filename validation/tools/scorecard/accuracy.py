@@ -11,6 +11,9 @@ factor of its `run` over that of the deck.
 
 from __future__ import annotations
 
+from itertools import product
+
+import numpy as np
 import pandas as pd
 
 from fowtio.alerts import WARNING_EFFECT
@@ -19,6 +22,7 @@ from model import catalogue
 
 LIMITS = (5.0, 10.0)  # per cent
 LARGE_ERROR = 20.0  # per cent; beyond its sampling error, a larger one needs a warning
+_RESAMPLES = 10_000  # of the bootstrap
 _STATISTICS = {"std": "σ", "del": "DEL", "peak": "Peak"}
 _DECK, _WITH_BLADES, _WITHOUT_BLADES = "deck", ".lin files with blade data", ".lin files alone"
 _OPERATION, _STORM = "operation", "storm"
@@ -62,7 +66,7 @@ def design_errors(
 def blind_errors(
     files: pd.DataFrame, paired: pd.DataFrame, statistics: pd.DataFrame
 ) -> pd.DataFrame:
-    """Return the `design_errors` of the blind test, whose peaks favour neither sign."""
+    """Return the `design_errors` of the new load cases, whose peaks favour neither sign."""
     # As in the baseline, the scores of `run` are named STUDY/LOAD_CASE.
     of_decks = statistics.rename(lambda name: name.replace("_blind", "/blind"), level="case")
     varying = statistics[statistics["std_openfast"] > 0]  # not the speed of a parked rotor
@@ -177,7 +181,7 @@ def warning_rates(errors: pd.DataFrame, statistics: pd.DataFrame) -> str:
         f" than {LARGE_ERROR:g} % beyond their sampling error. Of {len(is_true)} warnings on"
         f" accuracy, {is_true.sum()} ({100 * is_true.mean():.0f} %) name a channel that errs by"
         f" more than {100 * WARNING_EFFECT:g} %."
-    ) + (f" This does not hold for {needless}." if needless else "")
+    ) + (f" The other warnings are {needless}." if needless else "")
 
 
 def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
@@ -187,17 +191,45 @@ def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
     return f"The table lacks {names}, which were not simulated for hours." if names else ""
 
 
-def readme_accuracy(errors: pd.DataFrame) -> Table:
-    """Return the shares of all three statistics within both `LIMITS`, and beyond on either side."""
-    rows = []
+def share_with_interval(errors: pd.DataFrame, limit: float) -> tuple[float, float, float]:
+    """Return the percentage of all `errors` within a limit [%], and the ends of its 95 % interval.
+
+    The errors of one load case are not independent, so the bootstrap draws whole load cases.
+    """
+    by_case = (errors.abs() <= limit).stack().groupby("case")
+    within, counts = by_case.sum().to_numpy(), by_case.size().to_numpy()
+    drawn = np.random.default_rng(0).integers(len(counts), size=(_RESAMPLES, len(counts)))
+    shares = 100 * within[drawn].sum(axis=1) / counts[drawn].sum(axis=1)
+    low, high = np.percentile(shares, [2.5, 97.5])
+    return 100 * within.sum() / counts.sum(), low, high
+
+
+def pooled_table(errors: pd.DataFrame, subject: str = "Results") -> Table:
+    """Return the share of all errors within 10 % with its interval, by input and condition."""
+    limit, rows = LIMITS[-1], []
     for kind, group in errors.groupby(["input", "condition"], sort=False):
-        values = group.to_numpy()
-        within = (abs(values) <= limit for limit in LIMITS)
-        classes = *within, values < -LIMITS[-1], values > LIMITS[-1]
-        rows.append((*kind, len(group.index.unique("case")), *(100 * c.mean() for c in classes)))
-    names = *(f"Within {limit:g} %" for limit in LIMITS), "Lower", "Higher"
-    headings = columns("Input | Condition | Load cases", *(f"{name} [%:.0f]" for name in names))
+        share, low, high = share_with_interval(group, limit)
+        count, median = len(group.index.unique("case")), group.abs().stack().median()
+        rows.append((*kind, count, f"{share:.0f} % ({low:.0f} to {high:.0f} %)", f"{median:.1f} %"))
+    headings = columns(
+        "Input | Condition | Load cases [:.0f]",
+        f"{subject} within {limit:g} % of OpenFAST | Median error",
+    )
     return Table(name="accuracy", title="Accuracy", columns=headings, rows=tuple(rows))
+
+
+def from_the_mean(scores: pd.DataFrame) -> pd.DataFrame:
+    """Return scores whose maxima and minima are distances from the mean of the same program."""
+    distances = {
+        f"{extreme}_{side}": scores[f"{extreme}_{side}"] - scores[f"mean_{side}"]
+        for extreme, side in product(("maximum", "minimum"), ("openfast", "fowtio"))
+    }
+    scores = scores.assign(**distances)
+    larger = scores[["maximum_openfast", "minimum_openfast"]].abs().max(axis=1)
+    for extreme in ("maximum", "minimum"):
+        difference = scores[f"{extreme}_fowtio"] - scores[f"{extreme}_openfast"]
+        scores[f"{extreme}_error"] = 100 * difference / larger
+    return scores
 
 
 def bias_table(errors: pd.DataFrame) -> Table:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
-import textwrap
 from collections.abc import Sequence
 from pathlib import Path
+
+import pandas as pd
 
 from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
@@ -25,8 +26,8 @@ _LIMITS = (
     "The model predicts each load case from the deck, at default settings. It takes only the "
     "resolution of the wind field from the OpenFAST records.",
     "The reference is another numerical model with the same input, not a measurement.",
-    "The records are of finite length. A channel with a wide sampling interval can hold although "
-    "its error is large.",
+    "The records are of finite length. A channel with a wide sampling interval can count as "
+    "agreeing although its error is large.",
     "The peaks have a score of their own, and do not enter the verdicts of the channels.",
 )
 
@@ -45,7 +46,7 @@ def scorecard_document(cases: Sequence[CaseScore]) -> Document:
         cover=Cover(
             kind="Validation",
             origin="Stored statistics of OpenFAST runs",
-            lead=f"{tables.CRITERION} {tables.headline(scores)}",
+            lead=f"{tables.headline(scores)} {tables.CRITERION}",
         ),
         summary=[f"{tables.headline(scores)} {tables.best_and_worst(scores)}", *summaries],
         details=summaries,  # the tables of the single load cases are in the report only
@@ -84,8 +85,19 @@ def generated_pages(root: Path) -> dict[str, str]:
     if simulated != of_both:
         of_both += f", and the simulations with {simulated}"
     misses = markdown(accuracy.largest_misses(errors, statistics))
-    statement = textwrap.fill(f"{tables.CRITERION} {tables.headline(scores)}", 120)
+    statement = f"{tables.headline(scores)}\n\n{tables.CRITERION}"
+    new = [read_scores(root / BLIND / f"{n}.csv") for n in ("files", "paired", "statistics")]
+    all_errors = pd.concat([errors, accuracy.blind_errors(*new)])
+    peak_errors = pd.concat(
+        [
+            accuracy.design_errors(*map(accuracy.from_the_mean, (scores, paired, statistics))),
+            accuracy.blind_errors(*map(accuracy.from_the_mean, new)),
+        ]
+    )[["peak"]]
+    pooled = with_version(markdown(accuracy.pooled_table(all_errors)), of_both)
     blocks = {
+        "pooled": pooled,
+        "peaks": with_version(markdown(accuracy.pooled_table(peak_errors, "Peaks")), of_both),
         "accuracy": with_version(f"{table}\n\n{accuracy.lacking_cases(errors, paired)}", of_both),
         "misses": with_version(
             f"{misses}\n\n{accuracy.warning_rates(errors, statistics)}", of_both
@@ -96,6 +108,7 @@ def generated_pages(root: Path) -> dict[str, str]:
         "statistics": with_version(tables.simulation_headline(statistics), of_both),
     }
     pages = {_PAGE: _with_blocks(root / _PAGE, blocks)}
+    pages["README.md"] = _with_blocks(root / "README.md", {"pooled": pooled})
     pages["docs/validation/accuracy_by_load_case.csv"] = table_csv(accuracy.error_table(errors))
     pages["docs/validation/errors_by_channel.csv"] = table_csv(tables.channel_summary(scores))
     pages["docs/validation/errors_by_load_case.csv"] = table_csv(tables.case_summary(scores))
@@ -103,7 +116,7 @@ def generated_pages(root: Path) -> dict[str, str]:
 
 
 def _blind_pages(root: Path) -> dict[str, str]:
-    """Return README, the page of the blind test and its CSV file."""
+    """Return the page of the new load cases and its CSV file."""
     parts = ("files", "paired", "statistics", "convergence")
     files, paired, statistics, convergence = (read_scores(root / BLIND / f"{n}.csv") for n in parts)
     errors = accuracy.blind_errors(files, paired, statistics)
@@ -119,9 +132,7 @@ def _blind_pages(root: Path) -> dict[str, str]:
         "convergence": markdown(accuracy.convergence_table(convergence)),
     }
     blocks = {name: with_version(content, versions) for name, content in blocks.items()}
-    summary = with_version(markdown(accuracy.readme_accuracy(errors)), versions)
     return {
-        "README.md": _with_blocks(root / "README.md", {"accuracy": summary}),
         _BLIND_PAGE: _with_blocks(root / _BLIND_PAGE, blocks),
         "docs/validation/blind.csv": table_csv(accuracy.error_table(errors)),
     }

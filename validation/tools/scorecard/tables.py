@@ -23,9 +23,9 @@ from validation.tools.scorecard.score import (
 )
 
 CRITERION = (
-    "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within"
+    "A channel agrees when its standard deviation σ and its damage-equivalent load (DEL) are within"
     " 5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is"
-    " widened by the 95 % sampling interval of the reference. A missing channel does not hold."
+    " widened by the 95 % sampling interval of the reference. A missing channel does not agree."
     " Peaks are scored separately, for the design channels and once for each record."
 )
 PEAK_TOLERANCE = 10.0  # per cent; the peaks of one hour scatter too much for 5 %
@@ -39,9 +39,9 @@ def headline(scores: pd.DataFrame) -> str:
     cases = with_count(len(scores.index.unique("case")), "load case")
     return (
         f"In {cases}, {held} of {len(scores)} channels "
-        f"({100 * held / len(scores):.0f} %) hold against OpenFAST, {len(scores) - held - missing} "
+        f"({100 * held / len(scores):.0f} %) agree with OpenFAST, {len(scores) - held - missing} "
         f"fail and {missing} are missing. The median sampling interval of σ is "
-        f"±{scores['std_interval'].median():.1f} %; without the intervals, {strict} channels hold."
+        f"±{scores['std_interval'].median():.1f} %; without the intervals, {strict} channels agree."
         f" {peak_score(scores)}"
     )
 
@@ -53,8 +53,8 @@ def simulation_headline(scores: pd.DataFrame) -> str:
     std, equivalent = scores.loc[operating, ["std_error", "del_error"]].abs().median()
     return (
         f"In {with_count(len(scores.index.unique('case')), 'load case')},"
-        f" {held.sum()} of {len(held)} channels ({100 * held.mean():.1f} %) hold. In operation,"
-        f" {100 * held[operating].mean():.1f} % hold, and the median error is"
+        f" {held.sum()} of {len(held)} channels ({100 * held.mean():.1f} %) agree. In operation,"
+        f" {100 * held[operating].mean():.1f} % agree, and the median error is"
         f" {std:.1f} % for σ and {equivalent:.1f} % for the DEL. {peak_score(scores)}"
     )
 
@@ -215,7 +215,7 @@ def _summary(label: str, groups: Iterable[tuple[str, pd.DataFrame]]) -> Table:
     return Table(
         name="scores",
         title=f"Errors by {label.lower()}",
-        columns=columns(label, "Hold | Missing [:.0f]", *statistics, "σ interval [%:.1f]"),
+        columns=columns(label, "Agree | Missing [:.0f]", *statistics, "σ interval [%:.1f]"),
         rows=tuple(rows),
         note="The medians are those of the absolute errors and of the 95 % sampling intervals. "
         "The peak is the magnitude of the larger extreme, maximum or minimum.",
