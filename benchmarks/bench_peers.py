@@ -47,21 +47,21 @@ def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
     return raft["setup_s"] + raft["case_s"], own["setup_s"] + own["case_s"]
 
 
-def whole_command(folder: Path) -> float:
-    """Return the processor time of `fowtio run` for the 15 MW case, with start-up and report."""
+def whole_command(folder: Path, *options: str) -> float:
+    """Return the processor time of `fowtio run` for the 15 MW case, with its start-up."""
     study = folder / "op18.fowt"
     study.write_text(STUDY, encoding="utf-8")
     command = [sys.executable, "-m", "fowtio", "run", study, "--quiet", "-o", folder / "results"]
     before = os.times()
-    subprocess.run(command, check=True, env=os.environ | {"FOWTIO_REUSE": "0"})
+    subprocess.run([*command, *options], check=True, env=os.environ | {"FOWTIO_REUSE": "0"})
     after = os.times()
     return (
         after.children_user + after.children_system - before.children_user - before.children_system
     )
 
 
-def beside_openfast() -> tuple[float, float, float]:
-    """Return the times of the 15 MW case in OpenFAST, in fowtio, and as a whole command of fowtio.
+def beside_openfast() -> dict[str, tuple[float, float]]:
+    """Return the times of OpenFAST and fowtio for the 15 MW case, by what fowtio does.
 
     OpenFAST's time is that of one hour, without its initialisation, the transient and TurbSim.
     fowtio reuses nothing.
@@ -82,10 +82,13 @@ def beside_openfast() -> tuple[float, float, float]:
         fowtio.run_study(study)  # imports the modules
         start = time.process_time()
         fowtio.analyse(fowtio.build(LARGE), [case])
-        own = time.process_time() - start
-        command = whole_command(folder)
+        own = {
+            "one load case": time.process_time() - start,
+            "whole command, no figures": whole_command(folder, "--no-figures"),
+            "whole command with figures": whole_command(folder),
+        }
     hour = float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS
-    return hour, own, command
+    return {f"OpenFAST: {job}": (hour, seconds) for job, seconds in own.items()}
 
 
 def main() -> None:
@@ -96,16 +99,11 @@ def main() -> None:
     parser.add_argument("--accept", action="store_true", help="write the table into the manual")
     options = parser.parse_args()
     os.environ.update(ONE_THREAD)
-    hour, load_case, command = beside_openfast()
+    times = beside_openfast()
+    times["RAFT: one load case"] = beside_raft(options.environments, options.repeat)
     with printed_block("peers", accept=options.accept):
         print(f"{'Processor time [s]':44}{'other':>9}{'fowtio':>9}{'speed-up':>10}")
-        for name, (other, own) in {
-            "OpenFAST's hour, fowtio's load case": (hour, load_case),
-            "OpenFAST's hour, fowtio's whole command": (hour, command),
-            "RAFT's load case, fowtio's load case": beside_raft(
-                options.environments, options.repeat
-            ),
-        }.items():
+        for name, (other, own) in times.items():
             print(f"{name:44}{other:9.2f}{own:9.2f}{other / own:10.0f}")
 
 

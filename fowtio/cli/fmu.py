@@ -86,7 +86,7 @@ def fmu(
         str, option("comma-separated: host, linux64, win64, aarch64, darwin64, darwin_arm, all")
     ] = "host",
     check: Annotated[
-        bool, typer.Option("--check", help="make all trials of the binary, not only the brief ones")
+        bool, typer.Option("--check", help="run all self-tests of the FMU, not only the brief ones")
     ] = False,
 ) -> Document:
     """Export the model as an FMU.

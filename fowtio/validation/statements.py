@@ -236,9 +236,12 @@ def _unsettled(comparison: Validation) -> list[str]:
 
 def reference_program(study: StudyValidation) -> str:
     """Return the name and version of the program that made all records; empty if unknown."""
-    descriptions = [c.description for c in study.comparisons] + [
-        d.description for d in study.decays
-    ]
+    of_decays = [decay.description for decay in study.decays]
+    return program_of([comparison.description for comparison in study.comparisons] + of_decays)
+
+
+def program_of(descriptions: Sequence[str]) -> str:
+    """Return the name and version of the program that all these headers name; empty if none."""
     matches = [_PROGRAM.search(text) for text in descriptions]
     # The groups of `_PROGRAM` are the name and, if the header has one, the version.
     names = {match[1] if match else "" for match in matches}

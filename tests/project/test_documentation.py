@@ -12,7 +12,6 @@ import shutil
 import textwrap
 from pathlib import Path
 from typing import NamedTuple
-from unittest.mock import patch
 
 import numpy as np
 import pandas as pd
@@ -136,15 +135,21 @@ def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
     """The folder has a deck and one result, so all other input must come from earlier steps."""
     monkeypatch.chdir(shutil.copytree(oc4_folder / "input", tmp_path / "deck"))
     Path("oc4.fst").rename("main.fst")
-    Path("runs").mkdir()
-    shutil.copy(oc4_folder / "reference" / "decay_heave.outb", "runs")
+    monkeypatch.setenv("COLUMNS", "100")
+    Path("records").mkdir()
+    shutil.copy(oc4_folder / "reference" / "decay_heave.outb", "records")
     text = PAGES["README"].read_text(encoding="utf-8")
     assert text.index(". .venv/bin/activate") < text.index("    fowtio ")
     targets = re.findall(r"^(\w+):", (ROOT / "Makefile").read_text(), re.M)
     assert set(re.findall(r"^    make (\w+)", text, re.M)) <= set(targets)
+    printed = ""
     for line, _ in _commands("README"):
         result = cli(*shlex.split(line), *(["--no-figures"] if line.startswith("run") else []))
         assert result.code == 0, result.err
+        printed += result.out
+    assert _block("README", "Surge   Sway") in printed
+    _run_python("README")
+    assert Path("raos.png").is_file()
 
 
 def test_the_readme_has_the_speed_of_the_manual():
@@ -331,29 +336,38 @@ def test_commands_run(commands, examples, own_files, cli):
 
 
 @pytest.mark.extended
-def test_the_demo_has_only_its_known_doubts(tmp_path, capsys):
-    with patch("sys.argv", []):
-        demo.main(str(tmp_path))
-    out, err = capsys.readouterr()
-    assert not re.search("not checked|outside", out + err, re.I)
-    warned = re.findall(r"(?is)warning.*?\[(\w+)\]", out + err)
-    assert set(warned) == {"omitted_physics", "non_gaussian"}
-    # The record in operation is too short for the slow surge.
-    verdicts = dict(re.findall(r"(\w+): (\w+) \(platform motions", out + err))
-    assert verdicts == {"white_noise": "pass", "above_rated": "inconclusive"}
-    assert all(step.result.is_file() for step in demo.steps(demo.EXAMPLE, tmp_path))
-    assert out.index("report is ready") < out.index("Step 3")
-    report = (tmp_path / "demo" / "report.html").read_text(encoding="utf-8")
-    assert report.index("Hull, turbine and mooring lines") < report.index('<div class="cards">')
-    assert "line 2, storm; too low" in report  # the card of the largest tension
+def test_the_demo_passes_and_leads_to_its_results(tmp_path, capsys):
+    demo.main(str(tmp_path))
+    out = capsys.readouterr().out
+    assert "Verdict: pass" in out
+    assert "passes 3 of 3 self-tests" in " ".join(out.split())
+    # OpenFAST's records have turbulence of class B, in which this controller reaches its limit.
+    assert set(re.findall(r"(?s)(?:Warning|Error):.*?\[(\w+)\]", out)) == {"overspeed"}
+    assert len(out.splitlines()) <= 60
+
+    index = (tmp_path / "index.html").read_text(encoding="utf-8")
+    pictures = re.findall(r'<(?:iframe|img) src="(.*?)"', index)
+    results = [step.result for step in demo.steps(demo.EXAMPLE, tmp_path).values()]
+    assert [tmp_path / picture for picture in pictures] == results
+    assert all(result.is_file() for result in results)
+
+    openings = {  # the result, and what must not precede it
+        "demo/report.html": ('<div class="cards">', "<figure"),
+        "validation/validation.html": ("RAOs in load case white_noise", "<table"),
+        "campbell/mbc.html": ("Crossings of rotor harmonics", "</section>"),
+    }
+    for name, (result, later) in openings.items():
+        page = (tmp_path / name).read_text(encoding="utf-8").partition("<main>")[2]
+        assert page.index(result) < page.index(later)
 
 
 @pytest.mark.extended
 def test_the_fmu_of_the_demo_passes_all_trials(tmp_path, cli):
-    (export,) = (step for step in demo.steps(demo.EXAMPLE, tmp_path) if step.title == "FMU")
-    result = cli(*export.arguments, "--check")
+    export, _ = demo.steps(demo.EXAMPLE, tmp_path)["fmu"].commands
+    result = cli(*export, "--check")
     assert result.code == 0, result.err or result.out
-    assert not re.search("warning|not checked|outside", result.out + result.err, re.I)
+    assert not re.search("not checked|outside", result.out + result.err, re.I)
+    assert re.findall(r"(?is)warning.*?\[(\w+)\]", result.out + result.err) == ["overspeed"]
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,7 @@ ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "docs/figures/guides"
 _BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 _OC4 = "validation/oc4_deepcwind"
-_SCREEN = "1100,1230"  # pixels
+_SCREEN = "1366,1000"  # pixels
 
 # By figure: the commands, and the image or the page of a browser among the results of the last one.
 OF_COMMANDS = {

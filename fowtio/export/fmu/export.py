@@ -296,8 +296,8 @@ def _findings(
             findings = run_trials(linearised, description, twin, thorough=thorough)
     if others := [name for name in platforms if name != host]:
         text = (
-            f"This computer cannot run the binary for {', '.join(others)}. The trials have run that"
-            f" for {host}, which has the same sources and data."
+            f"This computer cannot run the binary for {', '.join(others)}. The self-tests have run"
+            f" the binary for {host}, which has the same sources and data."
         )
         findings.append(TrialFinding(name="other platforms", passed=None, text=text))
     return findings

@@ -49,7 +49,7 @@ def export_document(exported: Exported) -> Document:
     return Document(
         title=description.title,
         alerts=exported.alerts,
-        summary=[Rows("", list(_export_rows(exported))), Rows("Trials of the binary", trials)],
+        summary=[Rows("", list(_export_rows(exported))), Rows("Self-tests", trials)],
         details=[
             Rows("State-space model", list(_fit_rows(exported))),
             _error_table(exported.errors),

@@ -27,6 +27,7 @@ from fowtio.report.plot import save
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
 from fowtio.validation.fmu.comparison import ChannelMatch, ComparedSimulation
+from fowtio.validation.statements import program_of
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
@@ -175,7 +176,7 @@ def _panel(simulation: ComparedSimulation, name: str) -> Panel:
     if channel is not None and records is not None:
         recorded = records.channels[0][:, records.names.index(channel)]
         time = np.arange(len(recorded)) * records.step
-        series = {"reference": (time, recorded, INK, 1.0)} | series
+        series = {_reference_label(simulation): (time, recorded, INK, 1.0)} | series
     curves = [
         Curve(x=t[t >= start], y=y[t >= start] * factor, label=label, colour=colour, width=width)
         for label, (t, y, colour, width) in series.items()
@@ -183,3 +184,9 @@ def _panel(simulation: ComparedSimulation, name: str) -> Panel:
     x = Axis(low=max(start, 0.0), high=simulation.time[-1], label="Time [s]")
     y = linear_axis(np.concatenate([c.y for c in curves]), zero=False)
     return single_panel(f"{name} [{unit}]", curves, x, y, width=FULL, height=96)
+
+
+def _reference_label(simulation: ComparedSimulation) -> str:
+    """Return the program that made the record, such as OpenFAST 5.0.0, if its header names it."""
+    descriptions = [simulation.reference.description] if simulation.reference else []
+    return program_of(descriptions) or "reference"

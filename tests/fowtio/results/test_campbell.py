@@ -4,13 +4,13 @@ import numpy as np
 import pytest
 
 from fowtio.report.chart import LINE_HEIGHT
-from fowtio.results.report.campbell import Campbell, campbell_chart
+from fowtio.results.report.campbell import Campbell, campbell_chart, campbell_opening
 
 RPM = np.array([0.0, 6.0, 9.0, 12.0])
 
 
-def structural_plots(frequencies, damping):
-    diagram = Campbell(
+def known_diagram(frequencies, damping):
+    return Campbell(
         label="known",
         blades=3,
         wind_speed=np.full(4, np.nan),
@@ -20,7 +20,10 @@ def structural_plots(frequencies, damping):
         damping_ratio=np.array(damping),
         mac=np.ones((2, 4)),
     )
-    return campbell_chart([diagram], "rotor").panels[0].plots
+
+
+def structural_plots(frequencies, damping):
+    return campbell_chart([known_diagram(frequencies, damping)], "rotor").panels[0].plots
 
 
 def marks(plot, word):
@@ -33,6 +36,20 @@ def test_only_a_lightly_damped_mode_has_its_crossing_marked():
     (crossings,) = marks(frequency, "crossing")
     assert crossings == pytest.approx(np.array([[8.0, 0.4]]))
     assert not marks(frequency, "negative")
+
+
+def test_a_report_opens_with_the_crossings_or_says_that_there_are_none():
+    """3P reaches 0.4 Hz at 8 rpm, and 6P reaches 0.7 Hz at 7 rpm."""
+    _, table = campbell_opening(known_diagram([0.4, 0.7], 2 * [4 * [0.01]]), "rotor")
+    assert [row[:2] for row in table.rows] == [
+        ("Tower fore-aft 1", "3P"),
+        ("Tower side-side 1", "6P"),
+    ]
+    assert np.array([row[2:4] for row in table.rows]) == pytest.approx(
+        np.array([[8, 0.4], [7, 0.7]])
+    )
+    sentence, _ = campbell_opening(known_diagram([0.4, 0.7], 2 * [4 * [0.3]]), "rotor")
+    assert sentence.startswith("No mode")
 
 
 def test_negative_damping_is_marked_in_both_plots():

@@ -587,6 +587,50 @@ def test_report_in_a_browser(folder, loads, tmp_path):
             )
 
 
+@needs_chromium
+def test_selector_legends_and_enlargement_in_a_browser(folder, loads, tmp_path):
+    script = """
+    const shown = (element) => window.getComputedStyle(element).display !== "none";
+    const sections = [...document.querySelectorAll("section[data-case]")];
+    const cases = () => sections.filter(shown).map((section) => section.dataset.case);
+    const menu = document.querySelector("#case select"), selected = [cases()];
+    menu.selectedIndex = menu.length - 1;
+    menu.dispatchEvent(new window.Event("change"));
+    selected.push(cases());
+
+    const panel = document.querySelector("svg.panel"), chart = panel.closest(".chart");
+    const plot = panel.querySelector(".plot");
+    const curves = () => [...plot.querySelectorAll("[data-key]")].map(shown);
+    const entry = chart.querySelector(".legend span"), switched = [];
+    for (const _ of [1, 2]) { entry.click(); switched.push(curves()); }
+
+    const width = () => panel.getBoundingClientRect().width, widths = [width()];
+    panel.dispatchEvent(new window.MouseEvent("click"));
+    widths.push(width());
+    document.querySelector(".close").click();
+    widths.push(width());
+
+    // Paper ignores the rules for the screen.
+    for (const rule of document.styleSheets[0].cssRules)
+      if (rule.media?.mediaText === "screen") rule.media.mediaText = "not all";
+    const hint = shown(document.querySelector(".hint"));
+    return { selected, switched, widths, printed: cases(), hint };
+    """
+    page, names = folder / "report.html", [item.case.name for item in loads]
+    others = [True] * (len(names) - 1)
+    assert others
+    for found in looked_at(page, script, tmp_path).values():
+        assert found["selected"] == [names[:1], names[-1:]]
+        assert found["switched"] == [[False, *others], [True, *others]]
+        before, enlarged, after = found["widths"]
+        assert enlarged > 1.5 * before
+        assert after == before
+        assert found["printed"] == names
+        assert found["hint"]
+    # Without scripts, nothing hides a load case.
+    assert re.findall(r'<section id="[^"]*" data-case="(.*?)">', page.read_text("utf-8")) == names
+
+
 def test_first_page_names_the_commission(oc4, loads, tmp_path):
     """Client, revision and logo of the study file are in the report."""
     logo = tmp_path / "logo.png"

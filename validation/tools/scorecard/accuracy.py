@@ -218,6 +218,15 @@ def pooled_table(errors: pd.DataFrame, subject: str = "Results") -> Table:
     return Table(name="accuracy", title="Accuracy", columns=headings, rows=tuple(rows))
 
 
+def deck_shares(errors: pd.DataFrame) -> str:
+    """Return in words the share of the errors of the decks that are within 10 %."""
+    operation, storm = (
+        share_with_interval(errors.xs((_DECK, condition)), LIMITS[-1])[0]
+        for condition in (_OPERATION, _STORM)
+    )
+    return f"{operation:.0f} % in operation and {storm:.0f} % in storms"
+
+
 def from_the_mean(scores: pd.DataFrame) -> pd.DataFrame:
     """Return scores whose maxima and minima are distances from the mean of the same program."""
     distances = {

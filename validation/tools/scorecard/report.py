@@ -83,21 +83,15 @@ def generated_pages(root: Path) -> dict[str, str]:
     simulated = " and ".join(sorted({versions["hours"], versions["paired"]}))
     of_both = versions["statistics"]
     if simulated != of_both:
-        of_both += f", and the simulations with {simulated}"
+        of_both += f", against stored results of `fowtio simulate` from {simulated}"
     misses = markdown(accuracy.largest_misses(errors, statistics))
     statement = f"{tables.headline(scores)}\n\n{tables.CRITERION}"
-    new = [read_scores(root / BLIND / f"{n}.csv") for n in ("files", "paired", "statistics")]
-    all_errors = pd.concat([errors, accuracy.blind_errors(*new)])
-    peak_errors = pd.concat(
-        [
-            accuracy.design_errors(*map(accuracy.from_the_mean, (scores, paired, statistics))),
-            accuracy.blind_errors(*map(accuracy.from_the_mean, new)),
-        ]
-    )[["peak"]]
-    pooled = with_version(markdown(accuracy.pooled_table(all_errors)), of_both)
+    pooled, peaks = (
+        with_version(text, of_both) for text in _pooled(root, (scores, paired, statistics))
+    )
     blocks = {
         "pooled": pooled,
-        "peaks": with_version(markdown(accuracy.pooled_table(peak_errors, "Peaks")), of_both),
+        "peaks": peaks,
         "accuracy": with_version(f"{table}\n\n{accuracy.lacking_cases(errors, paired)}", of_both),
         "misses": with_version(
             f"{misses}\n\n{accuracy.warning_rates(errors, statistics)}", of_both
@@ -113,6 +107,31 @@ def generated_pages(root: Path) -> dict[str, str]:
     pages["docs/validation/errors_by_channel.csv"] = table_csv(tables.channel_summary(scores))
     pages["docs/validation/errors_by_load_case.csv"] = table_csv(tables.case_summary(scores))
     return pages | _blind_pages(root)
+
+
+def _pooled(root: Path, scorecard: Sequence[pd.DataFrame]) -> tuple[str, str]:
+    """Return the accuracy in all load cases, and the accuracy of the peaks from the mean.
+
+    `scorecard` has the arguments of `accuracy.design_errors`.
+    """
+    new = [read_scores(root / BLIND / f"{name}.csv") for name in ("files", "paired", "statistics")]
+    new_errors = accuracy.blind_errors(*new)
+    errors = pd.concat([accuracy.design_errors(*scorecard), new_errors])
+    from_mean = (
+        accuracy.design_errors(*map(accuracy.from_the_mean, scorecard)),
+        accuracy.blind_errors(*map(accuracy.from_the_mean, new)),
+    )
+    peaks = pd.concat(from_mean)[["peak"]]
+    remarks = (
+        "The load cases that were drawn after the development have a share of"
+        f" {accuracy.deck_shares(new_errors)}, from a deck. The peaks in the table include the"
+        " mean. If they are measured from the mean, the share of the peaks alone falls to"
+        f" {accuracy.deck_shares(peaks)}."
+    )
+    return (
+        f"{markdown(accuracy.pooled_table(errors))}\n\n{remarks}",
+        markdown(accuracy.pooled_table(peaks, "Peaks")),
+    )
 
 
 def _blind_pages(root: Path) -> dict[str, str]:

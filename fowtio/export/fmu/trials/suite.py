@@ -98,8 +98,7 @@ def trial_alerts(findings: Sequence[TrialFinding]) -> Iterator[Alert]:
             message="Some outputs of the FMU are inaccurate, because it misses the tolerance of"
             f" these self-tests: {'; '.join(failed)}.",
             remedy="Take the outputs that these tests name from fowtio run. Check the damping of"
-            " the modes"
-            " and the hydrodynamic coefficients. If you gave --order, raise it.",
+            " the modes and the hydrodynamic coefficients. If you gave --order, raise it.",
         )
 
 
