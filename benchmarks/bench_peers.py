@@ -52,8 +52,10 @@ def whole_command(folder: Path, *options: str) -> float:
     study = folder / "op18.fowt"
     study.write_text(STUDY, encoding="utf-8")
     command = [sys.executable, "-m", "fowtio", "run", study, "--quiet", "-o", folder / "results"]
+    environment = os.environ | {"FOWTIO_REUSE": "0", "PYTHONDONTWRITEBYTECODE": ""}
+    subprocess.run([*command, *options], check=True, env=environment)  # compiles the modules
     before = os.times()
-    subprocess.run([*command, *options], check=True, env=os.environ | {"FOWTIO_REUSE": "0"})
+    subprocess.run([*command, *options], check=True, env=environment)
     after = os.times()
     return (
         after.children_user + after.children_system - before.children_user - before.children_system

@@ -95,7 +95,7 @@ def test_a_pass_names_what_it_does_not_cover(partial_study):
 def test_the_printed_report_has_no_gaps_in_its_numbers(partial_study):
     page = to_html(validation_document(partial_study), {}, {})
     printed, count = re.subn(
-        r'<section id="[^"]*" class="screen">.*?</section>', "", page, flags=re.S
+        r'<section id="[^"]*" class="screen"[^>]*>.*?</section>', "", page, flags=re.S
     )
     assert count == 1
     for pattern in (r'<h2><span class="count">(\d+)', r"Table (\d+)\."):

@@ -221,7 +221,7 @@ def pooled_table(errors: pd.DataFrame, subject: str = "Results") -> Table:
 def deck_shares(errors: pd.DataFrame) -> str:
     """Return in words the share of the errors of the decks that are within 10 %."""
     operation, storm = (
-        share_with_interval(errors.xs((_DECK, condition)), LIMITS[-1])[0]
+        share_with_interval(errors.xs(_DECK).xs(condition), LIMITS[-1])[0]
         for condition in (_OPERATION, _STORM)
     )
     return f"{operation:.0f} % in operation and {storm:.0f} % in storms"
