@@ -141,7 +141,7 @@ def describe_fmu(export: dict, simulation: dict) -> str:
         f"The FMU contains the model with its controller. It has {size / 1e6:.1f} MB, and passes"
         f" {passed} of {len(export['checks'])} self-tests. It is then run in the waves of an"
         " OpenFAST record, and in the uniform wind that explains the recorded rotor torque. The"
-        f" standard deviations are within {100 * error:.0f} % of OpenFAST. They differ more than in"
+        f" standard deviations are within {100 * error:.0f} % of OpenFAST. This figure differs from"
         " step 3, because only ten minutes are compared, and because the turbulence across the"
         " rotor is not recorded, so the FMU generates its own."
     )
@@ -193,7 +193,7 @@ def main(out: str = "results") -> None:
     here = Path.cwd()
     example = EXAMPLE.relative_to(here) if EXAMPLE.is_relative_to(here) else EXAMPLE
     story = steps(example, Path(out))
-    show(f"{INTRODUCTION} The five steps take about a minute on two cores.")
+    show(f"{INTRODUCTION} The five steps take a minute or less on two cores.")
 
     outcomes = []
     pool = ThreadPoolExecutor(2)

@@ -120,8 +120,8 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             lead=_lead(study),
             verdicts=[main_verdict(study), *of_fitted],
             opening=[
-                Figures(names=[_cover_figure(study)]),
                 groups,
+                Figures(names=[_cover_figure(study)]),
                 " ".join(verdict_remarks(study)),
             ],
             tables=[_overview(study)],

@@ -353,7 +353,7 @@ def test_the_demo_passes_and_leads_to_its_results(tmp_path, capsys):
 
     openings = {  # the result, and what must not precede it
         "demo/report.html": ('<div class="cards">', "<figure"),
-        "validation/validation.html": ("RAOs in load case white_noise", "<table"),
+        "validation/validation.html": ("RAOs in load case white_noise", '<p class="lead">'),
         "campbell/mbc.html": ("Crossings of rotor harmonics", "</section>"),
     }
     for name, (result, later) in openings.items():

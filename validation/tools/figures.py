@@ -95,6 +95,13 @@ OF_COMMANDS = {
         ],
         "series.png",
     ),
+    "fmu_in_record": (
+        [
+            "fmu my_study/demo.fowt --case above_rated -o oc4.fmu",
+            "simulate oc4.fmu --elevation my_study/reference/op18.outb --duration 900",
+        ],
+        "series.png",
+    ),
     "controller": (
         [
             f"fmu {_OC4}/oc4_operating.fowt --controller none --interface cs -o turbine.fmu",
