@@ -200,8 +200,9 @@ def test_a_deck_counts_the_weight_once_unless_it_is_to_reproduce_openfast(floate
     twice = fowtio.build(files.study({"Deck": "main.fst", "HydroStiffness": "buoyancy"}))
     # From the published stiffness of buoyancy, -3.776e8 N m/rad; the bundled one is 1 % lower.
     buoyancy, weight = np.array([-3.776e8 / 9.80665, -files.mass * files.height]) / (1025 * 13917)
-    assert once.metacentric_heights == pytest.approx(buoyancy + weight, rel=0.01)
-    assert twice.metacentric_heights == pytest.approx(buoyancy + 2 * weight, rel=0.01)
+    lines = 1.839e6 * 14 / (9.80665 * 1025 * 13917)  # the published pull [N], 14 m below the water
+    assert once.metacentric_heights == pytest.approx(buoyancy + lines + weight, rel=0.01)
+    assert twice.metacentric_heights == pytest.approx(buoyancy + lines + 2 * weight, rel=0.01)
     assert severities(once, "hydrostatic_stiffness") == ["warning"]
 
 

@@ -64,8 +64,8 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
 
 def _rounded(values: np.ndarray) -> np.ndarray:
     """Return 32-bit numbers with the last 6 of their 24 binary digits zero: they pack better."""
-    bits = np.array(values, dtype=np.float32).view(np.uint32)
-    return ((bits + np.uint32(32)) & np.uint32(0xFFFFFFC0)).view(np.float32)
+    mantissa, exponent = np.frexp(values)
+    return np.ldexp(np.round(mantissa * 2**18), exponent - 18).astype(np.float32)
 
 
 def _checksum(data: xr.Dataset) -> str:

@@ -31,9 +31,7 @@ def still(oc4):
 
 @pytest.fixture(scope="module")
 def full(still, oc4_folder):
-    """Return the linearisation with radiation and excitation states, the delay [s] of its wave
-    input, and the fits' error.
-    """
+    """Return the linearisation with radiation and excitation states, and its wave delay [s]."""
     base = read_linearisation(oc4_folder / "linearisation" / "parked" / "main.1.lin")
     with pytest.MonkeyPatch.context() as patch:  # fit the channels that are compared
         patch.setattr(
@@ -87,12 +85,11 @@ def full(still, oc4_folder):
             state_rate=[*base.state_rate, *[0] * (r + e)],
         ),
         waves.shift,
-        waves.worst,
     )
 
 
 def test_direct_route_is_the_assembled_model(still, full):
-    record, shift, worst = full
+    record, shift = full
     state = next(s for s in still.cases if s.wind_speed == 0 and s.sea.kind == "white_noise")
     calm = replace(state, sea=replace(state.sea, significant_height=0.1))  # linear moorings
     item = solve_cases(still, [calm])[0]
@@ -100,10 +97,9 @@ def test_direct_route_is_the_assembled_model(still, full):
     omega = item.response.excitation.omega
     away = np.abs(np.log(omega[:, None] / item.point.modes.frequency_infinite)).min(axis=1) > 0.08
     band = (omega > 0.06) & (omega < 1.2) & away
-    assert worst < 0.02
-    # the fits say their own error, the largest of any response; the finite rotation step of the
-    # linearisation's own stiffness adds 0.5 % (of C55); within 8 % of a resonance, which nothing
-    # but radiation damps here, both count many times over and are left out
+    # The fits aim at 2 %, and the finite rotation step of the linearisation adds 0.5 % of C55. The
+    # limit is fixed, because the error that a fit states depends on the processor's rounding.
+    # Frequencies within 8 % of a resonance are left out, because only radiation damps it here..
     for name, unit in zip(COMPARED, (1.0, 1.0, np.pi / 180, 1.0), strict=True):
         row = next(k for k, n in enumerate(record.output_names) if n.split()[1].rstrip(",") == name)
         direct = (
@@ -116,4 +112,4 @@ def test_direct_route_is_the_assembled_model(still, full):
         error = np.sqrt(
             (np.abs(direct - own) ** 2 * weight).sum() / (np.abs(own) ** 2 * weight).sum()
         )
-        assert error < worst + 0.005, (name, error)
+        assert error < 0.02, (name, error)
