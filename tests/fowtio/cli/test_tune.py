@@ -54,7 +54,7 @@ def test_an_impossible_limit_is_named(cli, study, tmp_path, monkeypatch):
     monkeypatch.setattr("fowtio.design.tuning.tune._TRIALS", 6)
     result = cli("tune", study, *ONE_CASE, "--overspeed", 1.01, "--no-figures", "-o", tmp_path)
     assert result.code == 3
-    assert "The overspeed binds" in " ".join(result.out.replace("│", "").split())
+    assert "Allow more with --overspeed" in " ".join(result.out.replace("│", "").split())
 
 
 @pytest.mark.slow
@@ -63,7 +63,7 @@ def test_the_gains_of_a_land_turbine_make_the_platform_pitch_unstable(cli, study
     options = "--omega", 0.6, "--zeta", 0.7, "--feedback", 0, "--wind-speeds", 13
     result = cli("tune", study.parent / "input" / "operating.fst", *options, "-o", tmp_path)
     assert result.code == 3
-    assert "m/s the speed loop is unstable in pitch" in result.out
+    assert "speed loop is unstable in pitch" in " ".join(result.out.replace("│", "").split())
     assert "To use the gains" not in result.out
 
 

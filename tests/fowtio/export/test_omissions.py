@@ -64,7 +64,7 @@ def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     """Heave of the TLP lies above its coefficients, where nothing damps it."""
     model = shared_model(oc4_folder.parent / "mit_tlp/tlp.fowt")
     exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"], check=None)
-    (alert,) = (a for a in exported.alerts if "omit the resonance" in a.message)
+    (alert,) = (a for a in exported.alerts if "the resonance of a mode" in a.message)
     assert alert.severity == "warning"
     assert alert.effect > 0.5
     assert "TwrBsFzt" in alert.message
