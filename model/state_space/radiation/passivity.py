@@ -244,7 +244,10 @@ def nearest_passive(
         ]
         planes = np.concatenate([planes, *violated])
         # The smallest change with which the damping on all planes is at least `_PLANE_LEVEL`.
-        change, active = _minimum_change(root, planes, _PLANE_LEVEL - planes @ free)
+        solution = _minimum_change(root, planes, _PLANE_LEVEL - planes @ free)
+        if solution is None:  # as at the limit of the iterations, some negative damping remains
+            break
+        change, active = solution
         coefficients = free + change
         planes = planes[active]
     return coefficients, planes, lowest[0]
@@ -262,11 +265,14 @@ def _eigenvalues(matrices: NDArray) -> NDArray:
     return np.stack([centre - radius, centre + radius], axis=1)
 
 
-def _minimum_change(root: NDArray, planes: NDArray, levels: NDArray) -> tuple[NDArray, NDArray]:
+def _minimum_change(
+    root: NDArray, planes: NDArray, levels: NDArray
+) -> tuple[NDArray, NDArray] | None:
     """Return the smallest change with planes @ change >= levels, and which planes are active.
 
     With change = root y, this is least distance programming: minimise |y| subject to G y >= h. The
     non-negative least squares of [Gᵀ; hᵀ] u = [0; 1] leave a residual r, and y = −r[:-1] / r[-1].
+    The result is None if the planes contradict each other within rounding, so that r is zero.
 
     Source: Lawson and Hanson (1974), chapter 23.
     """
@@ -280,5 +286,7 @@ def _minimum_change(root: NDArray, planes: NDArray, levels: NDArray) -> tuple[ND
     target[-1] = 1.0
     u, _ = scipy.optimize.nnls(matrix, target, maxiter=200 * len(h) + 200)
     r = matrix @ u - target
+    if r[-1] > -4 * np.finfo(float).eps:
+        return None
     y = -largest * r[:-1] / r[-1]
     return root @ y, u > 0

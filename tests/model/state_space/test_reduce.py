@@ -14,7 +14,7 @@ from model.hydro.radiation import retardation_transform
 from model.state_space.direct_loads import _TOLERANCE, _added_poles
 from model.state_space.excitation import fit_excitation
 from model.state_space.radiation.fit import fit_radiation
-from model.state_space.radiation.passivity import min_damping
+from model.state_space.radiation.passivity import _minimum_change, min_damping
 from model.state_space.rational import (
     RationalBasis,
     fit_rational,
@@ -396,3 +396,11 @@ def test_rounding_keeps_the_significant_bits():
     assert rounded.dtype == np.complex64
     assert rounded.tolist() == [3.25 - 1j, 0.0]
     assert with_bits(np.array([np.pi, np.pi / 4]), 4, axis=0).tolist() == [3.25, 0.75]
+
+
+def test_planes_that_contradict_each_other_give_no_change():
+    """x ≥ 1 and x ≥ 2 are met by x = 2, whereas nothing meets x ≥ 1 and −x ≥ 0."""
+    change, active = _minimum_change(np.eye(1), np.array([[1.0], [1.0]]), np.array([1.0, 2.0]))
+    assert change == pytest.approx([2.0])
+    assert list(active) == [False, True]
+    assert _minimum_change(np.eye(1), np.array([[1.0], [-1.0]]), np.array([1.0, 0.0])) is None
