@@ -158,8 +158,8 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
         "time > 4°": lambda x: x.hindcast.limits[0].time + 1e-12,
     }
     print(f"{len(record)} rows, {len(exact.loads.failed)} failed. Largest errors [%]:")
-    headings = "bound", *compared, "hand-over", "DELs beyond"
-    print("seed  solved" + "".join(f"{heading:>14}" for heading in headings))
+    headings = "seed", "solved", "bound", *compared, "hand-over", "DELs beyond"
+    print("  ".join(headings))
     for seed in range(options.seeds):
         found = evaluate(TOLERANCE, seed)
         if found.interpolation is None:
@@ -168,11 +168,14 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
         bounds = np.array([found.interpolation.errors[name] for name in names])
         ratio = dict(zip(names, found.design.equivalent_range[loads] / dels[loads], strict=True))
         handover = {n: (1 + x) * ratio[n] - 1 for n, x in hand_over(found).errors.items()}
-        print(
-            f"{seed:4}{found.interpolation.solved:8}"
-            + "".join(f"{100 * np.max(x):14.2f}" for x in (bounds, *errors))
-            + f"{largest_error(handover):14.2f}{(errors[0] > bounds).sum():>8} of {len(names)}"
+        cells = (
+            str(seed),
+            str(found.interpolation.solved),
+            *(f"{100 * np.max(x):.2f}" for x in (bounds, *errors)),
+            f"{largest_error(handover):.2f}",
+            f"{(errors[0] > bounds).sum()} of {len(names)}",
         )
+        print("  ".join(map(str.rjust, cells, map(len, headings))))
 
 
 if __name__ == "__main__":

@@ -90,7 +90,7 @@ def beside_openfast() -> dict[str, tuple[float, float]]:
             "whole command with figures": whole_command(folder),
         }
     hour = float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS
-    return {f"OpenFAST: {job}": (hour, seconds) for job, seconds in own.items()}
+    return {f"Against OpenFAST: {job}": (hour, seconds) for job, seconds in own.items()}
 
 
 def main() -> None:
@@ -102,11 +102,11 @@ def main() -> None:
     options = parser.parse_args()
     os.environ.update(ONE_THREAD)
     times = beside_openfast()
-    times["RAFT: one load case"] = beside_raft(options.environments, options.repeat)
+    times["Against RAFT: one load case"] = beside_raft(options.environments, options.repeat)
     with printed_block("peers", accept=options.accept):
-        print(f"{'Processor time [s]':44}{'other':>9}{'fowtio':>9}{'speed-up':>10}")
+        print(f"{'Processor time [s]':46}{'other program':>14}{'fowtio':>9}{'speed-up':>10}")
         for name, (other, own) in times.items():
-            print(f"{name:44}{other:9.2f}{own:9.2f}{other / own:10.0f}")
+            print(f"{name:46}{other:14.2f}{own:9.2f}{other / own:10.0f}")
 
 
 if __name__ == "__main__":

@@ -31,9 +31,10 @@ import re
 import secrets
 import shutil
 import stat
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from io import BytesIO
+from itertools import chain, count
 from pathlib import Path
 from typing import Any, BinaryIO
 
@@ -473,6 +474,12 @@ def slug(text: str) -> str:
     """Return a text in the characters of a file name."""
     text = text.replace(".", "p").replace("°", "deg")
     return re.sub(r"[^A-Za-z0-9]+", "_", text).strip("_").lower() or "unnamed"
+
+
+def unused_name(name: str, taken: Container[str]) -> str:
+    """Return a name, with the suffix _2, _3 and so on if it is already taken."""
+    numbered = (f"{name}_{k}" for k in count(2))
+    return next(candidate for candidate in chain([name], numbered) if candidate not in taken)
 
 
 def store_arrays(file: Path, arrays: Mapping[str, Any]) -> int:

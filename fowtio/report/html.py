@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from html import escape
+from itertools import groupby
 from pathlib import Path
 
 from fowtio import __version__
@@ -92,7 +93,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         parts = [*main, Section("Notes", notes), _provenance(cover)]
     # What is not printed comes last, so that the numbers in the PDF have no gaps.
     sections = page.sections(sorted(parts, key=lambda section: not section.printed))
-    printed = sum(section["printed"] for section in sections)
+    printed = [section["number"] for section in sections if section["printed"]]
     refers_to_notes = any(bullets.items for bullets in notes) and not cover.for_client
 
     return environment.get_template("report.html.j2").render(
@@ -107,7 +108,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         plausibility=plausibility(document.alerts),
         opening=opening,
         tables=tables,
-        notes=printed - 1 if refers_to_notes else None,  # the number of that section
+        notes=printed[-2] if refers_to_notes else None,  # the number of that section
         sections=sections,
         downloads={f: _DATA[Path(f).suffix] for f in files if Path(f).suffix in _DATA},
         explorer=EXPLORER if EXPLORER in files else "",
@@ -128,6 +129,24 @@ def _without(notes: Sequence[str], section: Section) -> Section:
     return replace(section, content=content)
 
 
+def _section_numbers(cases: Sequence[str]) -> list[str]:
+    """Return the numbers of sections, given the load case of each, or an empty text for none.
+
+    Successive load cases get 3.1, 3.2 and so on, so that showing only one of them leaves no gap.
+    """
+    numbers: list[str] = []
+    count = 0
+    for of_cases, run in groupby(cases, key=bool):
+        length = len(list(run))
+        if of_cases and length > 1:
+            count += 1
+            numbers += (f"{count}.{k}" for k in range(1, length + 1))
+        else:
+            numbers += (str(count + k) for k in range(1, length + 1))
+            count += length
+    return numbers
+
+
 class _Page:
     """Renders blocks in the order of the page, and numbers their figures and tables."""
 
@@ -143,8 +162,8 @@ class _Page:
         self._counts: Counter[str] = Counter()
 
     def sections(self, sections: Iterable[Section]) -> list[dict]:
-        """Return title, markup and supplementary tables of the sections that have content."""
-        return [
+        """Return number, title, markup and supplementary tables of the sections with content."""
+        parts = [
             {
                 "title": section.title,
                 "html": html,
@@ -155,6 +174,8 @@ class _Page:
             for section in sections
             if (html := self.blocks(section.content))
         ]
+        numbers = _section_numbers([part["case"] for part in parts])
+        return [part | {"number": number} for part, number in zip(parts, numbers, strict=True)]
 
     def _fold(self, section: Section) -> dict:
         """Return the supplementary tables of a section, and the number of the first one."""

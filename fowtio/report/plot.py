@@ -17,7 +17,7 @@ from typing import Any, TypeAlias, TypeVar
 
 import numpy as np
 
-from fowtio.atomic import atomic_file, safe_name, write_file
+from fowtio.atomic import atomic_file, safe_name, unused_name, write_file
 from fowtio.lazy import mpl
 from fowtio.progress import log
 from fowtio.report.chart import (
@@ -202,15 +202,12 @@ def view_axes(turn: float, elevation: float) -> np.ndarray:
 
 def draw_all(drawings: Callable[[], Iterable[Drawing]], folder: Path | None) -> dict[str, Picture]:
     """Return all figures for a page by name, and write them into a folder if one is given."""
-    pictures = {}
+    pictures: dict[str, Picture] = {}
     for drawing in drawings():
         if isinstance(drawing.figure, Chart) and not drawing.figure.panels:
             continue  # such as the RAOs of a hull without wave forces
         log.info(f"drawing {drawing.title}")
-        # A repeated name gets the suffix _2, _3 and so on.
-        name, k = drawing.name, 2
-        while name in pictures:
-            name, k = f"{drawing.name}_{k}", k + 1
+        name = unused_name(drawing.name, pictures)
         uniquely_named = replace(drawing, name=name)
         pictures[name] = picture(uniquely_named)
         if folder is not None:

@@ -29,7 +29,7 @@ from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.modes import Modes
 from model.dynamics.settings import Settings
-from model.environment.sea import SeaState, moments
+from model.environment.sea import SeaState, default_gamma, moments
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.line_tension import CableLoads
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
@@ -150,6 +150,9 @@ def conditions(operating_points: OperatingPoints) -> Table:
         spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
         if sea.spreading and sea.spreading_range < 2 * np.pi:
             spreading += f" over {np.degrees(sea.spreading_range):g}°"
+        gamma = sea.gamma
+        if sea.kind == "jonswap" and gamma is None and sea.height and sea.period:
+            gamma = default_gamma(sea.height, sea.period)
         rows.append(
             (
                 case.name,
@@ -160,7 +163,7 @@ def conditions(operating_points: OperatingPoints) -> Table:
                 else _SEAS.get(sea.kind, sea.kind),
                 None if no_waves or sea.regular else sea.height,
                 None if sea.band and not sea.regular else sea.period,
-                sea.gamma,
+                gamma,
                 None if no_waves else float(np.degrees(sea.heading)),
                 "–" if no_waves else spreading,
             )

@@ -21,6 +21,9 @@ _MOST_NAMED = 8  # files; the report lists the others
 def not_covered(study: StudyValidation) -> list[str]:
     """Return a phrase, with its reason in parentheses, for each thing that the verdict omits."""
     phrases = list(_channel_phrases([c for c in study.comparisons if c.evidence.use == VALIDATION]))
+    if study.decays and not study.comparisons:
+        released = joined(list(dict.fromkeys(decay.channel for decay in study.decays)))
+        phrases.append(f"other motions, or waves and wind (only decays of {released} are compared)")
     for decay in study.decays:
         excluded = (check.label for check in decay.checks if check.tolerance is None)
         phrases += (f"the {label} in {decay.evidence.title} ({_EXCLUDED})" for label in excluded)

@@ -230,7 +230,7 @@ def _magnitude(
         Curve(x=hertz, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=1.0)
         for text, rao, colour, dash in estimated
     ]
-    return Plot(curves=[*others, line, bars, points], y=rao_axis(line, points), height=150)
+    return Plot(curves=[*others, line, points, bars], y=rao_axis(line, points), height=150)
 
 
 def rao_curves(
@@ -252,11 +252,14 @@ def rao_curves(
     hertz = estimate.frequency[shown]
     low, high = (factor * bound[shown, k] for bound in estimate.energy_bounds())
     ends_and_gaps = np.column_stack([low, high, np.full(len(shown), np.nan)]).ravel()
-    bars = Curve(x=hertz.repeat(3), y=ends_and_gaps, colour=INK, width=0.8)
+    label = (
+        f"{reference}, with 95 % intervals"  # of both, so that the legend switches them together
+    )
+    bars = Curve(x=hertz.repeat(3), y=ends_and_gaps, label=label, colour=INK, width=0.8)
     points = Curve(
         x=hertz,
         y=factor * estimate.energy_rao[shown, k],
-        label=f"{reference}, with 95 % intervals",
+        label=label,
         colour=INK,
         width=3.6,
         marker="circle",

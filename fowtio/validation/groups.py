@@ -96,18 +96,18 @@ def group_table(verdicts: Sequence[GroupVerdict]) -> Table | None:
 
 
 def group_summary(verdicts: Sequence[GroupVerdict]) -> Iterator[str]:
-    """Yield a sentence each on the groups that pass, that fail and that are inconclusive."""
-    if passing := [v for v in verdicts if v.verdict == PASS]:
-        parts = [f"the {v.group} within {percent(v.agrees_within or 0.0)} %" for v in passing]
-        yield f"Model and reference agree in {joined(parts)}."
-    if phases := [v.phase_within for v in passing if v.phase_within is not None]:
-        yield f"The phases of their RAOs agree within {degrees(max(phases)):.1f}°."
+    """Yield a sentence each on the groups that fail, that are inconclusive and that pass."""
     for verdict, words in (
         (FAIL, "The model fails in"),
         (INCONCLUSIVE, "The result is inconclusive for"),
     ):
         if names := [f"the {v.group}" for v in verdicts if v.verdict == verdict]:
             yield f"{words} {joined(names)}."
+    if passing := [v for v in verdicts if v.verdict == PASS]:
+        parts = [f"the {v.group} within {percent(v.agrees_within or 0.0)} %" for v in passing]
+        yield f"In the evaluated results, model and reference agree in {joined(parts)}."
+    if phases := [v.phase_within for v in passing if v.phase_within is not None]:
+        yield f"The phases of their RAOs agree within {degrees(max(phases)):.1f}°."
 
 
 def case_line(comparison: Compared) -> str:

@@ -66,9 +66,9 @@ def main_channels(comparisons: Sequence[Validation]) -> list[str]:
     return [name for name in names if name in std] or list(dict.fromkeys(varying))
 
 
-def overlay_name(comparison: Validation) -> str:
-    """Return the name of the `overlay` of a load case."""
-    return f"validation_{slug(comparison.title)}_overlay"
+def overlay_group(comparison: Validation) -> str:
+    """Return the group of the `overlay` of a load case; names of similar cases can be equal."""
+    return f"overlay {comparison.title}"
 
 
 def overlay(comparison: SpectralValidation, program: str) -> Drawing:
@@ -83,8 +83,8 @@ def overlay(comparison: SpectralValidation, program: str) -> Drawing:
     of_spectra = f"This is the replay: the model is driven by the recorded {inputs}."
     panel = _rao_panel if has_raos else _spectrum_panel
     return Drawing(
-        name=overlay_name(comparison),
-        group="overlays",
+        name=f"validation_{slug(comparison.title)}_overlay",
+        group=overlay_group(comparison),
         title=f"{'RAOs' if has_raos else 'Spectra'} in load case {comparison.title}",
         caption=_RAO_CAPTION if has_raos else of_spectra,
         figure=Chart(panels=[panel(comparison, k, program) for k in shown], columns=_COLUMNS),
@@ -168,7 +168,7 @@ def _rao_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
     line, bars, points = rao_curves(comparison, k, factor, (MODEL, program), _POINTS)
     axes = frequency_axis(*comparison.band), rao_axis(line, points)
     title = f"{panel_label(channel.name)} [{unit}/m]"
-    return single_panel(title, [line, bars, points], *axes, height=_HEIGHT)
+    return single_panel(title, [line, points, bars], *axes, height=_HEIGHT)
 
 
 def _spectrum_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:

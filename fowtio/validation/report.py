@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import FAIL, INCONCLUSIVE, notes_of, with_count
-from fowtio.atomic import slug
+from fowtio.atomic import slug, unused_name
 from fowtio.formats.csv_file import write_csv
 from fowtio.lazy import pd
 from fowtio.progress import RESULT, log
@@ -52,6 +52,7 @@ from fowtio.validation.statements import (
     METHOD,
     PREDICTION_AND_REPLAY,
     brief_verdict,
+    coverage_remark,
     headline,
     limits,
     main_verdict,
@@ -91,6 +92,7 @@ _NOT_PRINTED = (
     "The PDF gives the RAOs and spectra of the main channels only. The other channels are at the"
     " end of the HTML version of this report, and their numbers are in the workbook."
 )
+_IN_REGULAR_WAVES, _DECAYS = Figures(names=[overlays.IN_REGULAR_WAVES]), Figures(group="decays")
 _SIGNATURES = Table(
     name="signatures",
     title="Signatures",
@@ -121,7 +123,8 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             verdicts=[main_verdict(study), *of_fitted],
             opening=[
                 groups,
-                Figures(names=[_cover_figure(study)]),
+                coverage_remark(study),
+                _cover_figure(study),
                 " ".join(verdict_remarks(study)),
             ],
             tables=[_overview(study)],
@@ -148,11 +151,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
         files=[source.study.path] if study.inferred else (),
         drawings=partial(_drawings, study),
         sheets=_sheets(study, cases, inputs),
-        attachments={
-            f"{slug(c.title)}_{c.kind}.csv": partial(_write_csv, tables.spectra_numbers(c))
-            for c in study.comparisons
-            if isinstance(c, SpectralValidation)
-        },
+        attachments=_spectra_files(study),
         data=_data(study),
         passed=study.passed if strict else study.verdict != FAIL,
     )
@@ -180,6 +179,17 @@ def _validation_first(study: StudyValidation) -> list[Validation]:
 
 def _all_compared(study: StudyValidation) -> list[Compared]:
     return [*study.compared(VALIDATION), *study.compared(CALIBRATION)]
+
+
+def _spectra_files(study: StudyValidation) -> dict[str, Callable[[Path], None]]:
+    """Return the writer of a CSV file for each load case that has spectra, by the file's name."""
+    by_stem: dict[str, SpectralValidation] = {}
+    for comparison in _spectral(study):
+        by_stem[unused_name(f"{slug(comparison.title)}_{comparison.kind}", by_stem)] = comparison
+    return {
+        f"{stem}.csv": partial(_write_csv, tables.spectra_numbers(comparison))
+        for stem, comparison in by_stem.items()
+    }
 
 
 def _overview(study: StudyValidation) -> HeatMap:
@@ -221,8 +231,8 @@ def _spectral(study: StudyValidation) -> list[SpectralValidation]:
     return [c for c in _validation_first(study) if isinstance(c, SpectralValidation)]
 
 
-def _cover_figure(study: StudyValidation) -> str:
-    """Return the name of the figure that opens the report.
+def _cover_figure(study: StudyValidation) -> Figures:
+    """Return the figure that opens the report.
 
     It shows the load case with the most failures. Without failures it shows RAOs if there are any,
     and prefers long records.
@@ -233,8 +243,12 @@ def _cover_figure(study: StudyValidation) -> str:
 
     if spectral := _spectral(study):
         validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral
-        return overlays.overlay_name(max(validating, key=interest))
-    return overlays.IN_REGULAR_WAVES
+        return Figures(group=overlays.overlay_group(max(validating, key=interest)))
+    return _IN_REGULAR_WAVES if study.comparisons else _DECAYS
+
+
+def _unless_on_cover(study: StudyValidation, figure: Figures) -> Figures | None:
+    return None if figure == _cover_figure(study) else figure
 
 
 def _drawings(study: StudyValidation) -> Iterator[Drawing]:
@@ -302,7 +316,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         ),
         *_main_channels(study),
         Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
-        Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
+        Section("Decay tests", (tables.decay_table(decays), _unless_on_cover(study, _DECAYS))),
         Section("Model", model),
         Section(
             "Acceptance criteria",
@@ -323,17 +337,18 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 def _main_channels(study: StudyValidation) -> Iterator[Section]:
     """Yield for each load case its statistics, RAOs or spectra, phases and time series."""
     program = reference_program(study).partition(" ")[0] or "reference"
-    on_cover = _cover_figure(study)
-    for comparison in _validation_first(study):
-        overlay = overlays.overlay_name(comparison)
+    # The report's selector starts at the first load case, which should be one that fails.
+    failing_first = sorted(
+        study.comparisons, key=lambda c: (c.evidence.use == CALIBRATION, -c.failures)
+    )
+    for comparison in failing_first:
         content = [
             tables.main_values(comparison, overlays.main_channels([comparison]), program),
-            Figures(names=[overlay]) if overlay != on_cover else None,
+            _unless_on_cover(study, Figures(group=overlays.overlay_group(comparison))),
             Figures(group=overlays.main_group(comparison)),
         ]
         yield Section(f"Main channels: {comparison.title}", content, case=comparison.title)
-    if on_cover != overlays.IN_REGULAR_WAVES:
-        yield Section("RAOs in regular waves", [Figures(names=[overlays.IN_REGULAR_WAVES])])
+    yield Section("RAOs in regular waves", [_unless_on_cover(study, _IN_REGULAR_WAVES)])
 
 
 def _conditions(study: StudyValidation, comparison: Validation) -> str:

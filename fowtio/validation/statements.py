@@ -165,7 +165,8 @@ def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
 def brief_verdict(study: StudyValidation) -> Verdict:
     """Return the verdict on the validation cases for a reader who sees only the first page."""
     verdict = main_verdict(study)
-    return replace(verdict, reason=" ".join([verdict.reason, *verdict_remarks(study)]))
+    sentences = [verdict.reason, *verdict_remarks(study), coverage_remark(study)]
+    return replace(verdict, reason=" ".join(filter(None, sentences)))
 
 
 def main_verdict(study: StudyValidation) -> Verdict:
@@ -176,7 +177,7 @@ def main_verdict(study: StudyValidation) -> Verdict:
 
 
 def verdict_remarks(study: StudyValidation) -> list[str]:
-    """Return the sentences that explain the verdict, and say what it does not cover."""
+    """Return the sentences that explain the verdict."""
     cases = study.cases()
     parts = []
     if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
@@ -211,9 +212,13 @@ def verdict_remarks(study: StudyValidation) -> list[str]:
             f"Motion that may remain from the start widens the uncertainty of"
             f" {first_few(unsettled)}."
         )
-    if omitted := not_covered(study):
-        parts.append(f"The verdict does not cover {'; '.join(omitted)}.")
     return parts
+
+
+def coverage_remark(study: StudyValidation) -> str:
+    """Return a sentence on what the verdict does not cover; it is empty if nothing is omitted."""
+    omitted = not_covered(study)
+    return f"The verdict does not cover {'; '.join(omitted)}." if omitted else ""
 
 
 def _has_phases_off(comparison: Validation) -> bool:

@@ -162,7 +162,7 @@ function makeChart(chart) {
     select("over", [["Hz", "Hz"], ["rad/s", "rad/s"], ["s", "period"]], (unit) => { state.unit = unit; state.range = null; }).value = state.unit;
   }
   if (panels.some((p) => p.plots.some((plot) => plot.y.log))) {
-    select("scale", [["log", "logarithmic"], ["linear", "linear"]], (scale) => { state.linear = scale === "linear"; });
+    select("scale", [["log", "automatic"], ["linear", "linear"]], (scale) => { state.linear = scale === "linear"; });
   }
   const reset = document.createElement("button");
   Object.assign(reset, { type: "button", textContent: "Whole range", hidden: true });

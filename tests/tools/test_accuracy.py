@@ -54,7 +54,7 @@ def test_the_errors_of_both_comparisons_multiply(scores):
     of_deck = errors.xs("deck").droplevel(["condition", "case"])
     assert set(of_deck.index) == {"TwrBsMyt", "T[1]", "YawBrMyp"}
     np.testing.assert_allclose(of_deck.loc[["TwrBsMyt", "T[1]", "YawBrMyp"]], expected, atol=1e-9)
-    np.testing.assert_allclose(errors.xs(".lin files alone"), [[-50, 0, 0]], atol=1e-9)
+    np.testing.assert_allclose(errors.xs(".lin files without blade data"), [[-50, 0, 0]], atol=1e-9)
 
 
 def test_a_value_that_a_study_cannot_give_is_a_miss(scores):

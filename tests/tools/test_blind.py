@@ -47,7 +47,11 @@ def test_only_the_floaters_with_linearisations_count_as_such():
     assert errors.index.is_unique
     cases = errors.reset_index().groupby("input")["case"].nunique()
     # The spar has an operating load case, and the 15 MW semisubmersible also has a storm.
-    assert dict(cases) == {"deck": 8, ".lin files with blade data": 3, ".lin files alone": 3}
+    assert dict(cases) == {
+        "deck": 8,
+        ".lin files with blade data": 3,
+        ".lin files without blade data": 3,
+    }
 
 
 def test_the_side_of_the_peaks_hides_no_large_error():

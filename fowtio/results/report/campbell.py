@@ -206,33 +206,40 @@ def campbell_opening(
     diagram: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
 ) -> list[Block]:
     """Return what opens a report: the frequencies of the structure, and the resonances."""
-    label, abscissae = _abscissae([diagram], axis)
+    _, abscissae = _abscissae([diagram], axis)
     crossings = rotor_crossings(diagram, abscissae[diagram], _below(diagram, max_frequency))
     lightly_damped = f"with less than {100 * _RESONANT:g} % of damping"
     figure = Figures(["resonances"])
-    if len(_turning(diagram, abscissae[diagram])[0]) < 2:
+    _, one_p = _turning(diagram, abscissae[diagram])
+    if len(one_p) < 2:
         return [
             figure,
             "Crossings of rotor harmonics need two operating points with a turning rotor.",
         ]
+    *lower, highest = (f"{order}P" for order in _harmonic_orders(diagram))
+    rpm = " to ".join(dict.fromkeys(f"{60 * hertz:.1f}" for hertz in (one_p.min(), one_p.max())))
+    examined = (
+        f"The search covers {', '.join(lower)} and {highest}, the modes below {max_frequency:g} Hz,"
+        f" and rotor speeds of {rpm} rpm."
+    )
     if not crossings:
-        return [f"No mode {lightly_damped} crosses a rotor harmonic between these points.", figure]
+        return [f"{examined} There, no mode {lightly_damped} crosses a rotor harmonic.", figure]
     table = Table(
         name="crossings",
         title=f"Crossings of rotor harmonics by modes {lightly_damped}",
-        columns=columns("Mode", "Harmonic", label, "Frequency [Hz]", "Damping ratio [%]"),
+        columns=columns("Mode | Harmonic | Rotor speed [rpm] | Frequency [Hz] | Damping ratio [%]"),
         rows=tuple(
             (
                 dof_label(c.mode),
                 f"{c.order}P",
-                c.speed,
+                60 * c.frequency_hz / c.order,
                 c.frequency_hz,
                 damping_cell(c.damping_ratio),
             )
             for c in crossings
         ),
         note="The rotor can excite a resonance at each crossing. The values are interpolated"
-        " linearly between the operating points.",
+        f" linearly between the operating points. {examined}",
     )
     return [figure, table]
 

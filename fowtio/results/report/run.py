@@ -10,7 +10,15 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import Alert, concerning, has_errors, notes_of, plausibility, with_count
+from fowtio.alerts import (
+    Alert,
+    concerning,
+    first_few,
+    has_errors,
+    notes_of,
+    plausibility,
+    with_count,
+)
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
@@ -42,7 +50,7 @@ from fowtio.study.building.source import source_of
 from model.conventions import dof_unit
 from model.hull.stress import YIELD_STRENGTH
 from model.loads.channels import ROTOR_CHANNELS
-from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, OFFSET
 from model.loads.statistics import stack
 from model.mooring.channels import upper_tensions
 from model.turbine.control.response import ROTOR_SIGNALS
@@ -152,7 +160,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
             opening=[Figures(group="system")],
-            cards=[*_mode_cards(results), *_extreme_cards(loads, results.alerts)],
+            cards=[*_mode_cards(results), *_extreme_cards(results)],
             tables=(_key_figures(results), tables.main_loads(loads), tables.conditions(results)),
             inputs=input_files(results.model),
             command=repeat_command(results),
@@ -288,8 +296,9 @@ def _key_figures(results: StudyResults) -> Table:
     return replace(table, note=" ".join([*remarks, table.note]))
 
 
-def _extreme_cards(loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]) -> list[Card]:
+def _extreme_cards(results: StudyResults) -> list[Card]:
     """Return the largest offset, heel, tower-base moment and tension of all load cases."""
+    loads = results.case_results
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
     channels_by_label = {"offset": [OFFSET], "heel": [HEEL]}
@@ -308,12 +317,30 @@ def _extreme_cards(loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]) -> 
             line = f"line {name.strip('T_a[]')}, " if label == "tension" else ""
             decimals = 0 if label == "tension" else 1
             value_text = f"{number(value * factor, unit, decimals)} {unit}"
-            if any(name in alert.channels for alert in _too_low(alerts, case)):
-                case += "; too low, see the warning"
-            cards.append(
-                Card(label=f"Expected maximum {label}", value=value_text, note=line + case)
-            )
+            note = "; ".join([line + case, *_reservations(results, case, name, names)])
+            cards.append(Card(label=f"Expected maximum {label}", value=value_text, note=note))
     return cards
+
+
+def _reservations(
+    results: StudyResults, case: str, channel: str, rivals: Sequence[str]
+) -> Iterator[str]:
+    """Yield why the maximum of a channel in a load case may not be the largest of its `rivals`."""
+    solved = [item.case.name for item in results.case_results]
+    too_low = [
+        name
+        for name in solved
+        if any(set(rivals) & set(alert.channels) for alert in _too_low(results.alerts, name))
+    ]
+    doubtful = {name for alert in concerning(results.alerts, [case]) for name in alert.channels}
+    if case in too_low:
+        yield "too low, see the warning"
+    elif too_low:
+        yield f"may be higher in {first_few(too_low)}, see the warning"
+    elif doubtful & {channel, *COMPONENTS.get(channel, ())}:
+        yield "doubtful, see the warnings"
+    if failed := [other.name for other in results.cases if other.name not in solved]:
+        yield f"without {first_few(failed)}, see the error"
 
 
 def _description(operating_points: OperatingPoints) -> Rows:

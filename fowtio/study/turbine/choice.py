@@ -55,7 +55,9 @@ def turbine_origin(
 
     loads = model.turbines[-1].kind(model).loads if model.turbines else None
     if loads == BLADES:
-        text = f"The turbine operates {loop} as the blade model, which has ElastoDyn's structure"
+        text = (
+            f"The turbine operates {loop}. fowtio uses its blade model, with ElastoDyn's structure"
+        )
         return TurbineOrigin(BLADES, f"{text} and {blades}.", of_files)
     if loads == "table":
         kind, text = "table", f"The turbine operates {loop} with the loads of a rotor table."

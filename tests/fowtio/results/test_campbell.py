@@ -1,5 +1,7 @@
 """The marks and labels of a Campbell diagram whose modes are known."""
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 
@@ -49,7 +51,15 @@ def test_a_report_opens_with_the_crossings_or_says_that_there_are_none():
         np.array([[8, 0.4], [7, 0.7]])
     )
     sentence, _ = campbell_opening(known_diagram([0.4, 0.7], 2 * [4 * [0.3]]), "rotor")
-    assert sentence.startswith("No mode")
+    assert "no mode with less than 10 % of damping crosses" in sentence
+    assert "1P, 3P and 6P, the modes below 3 Hz, and rotor speeds of 6.0 to 12.0 rpm" in sentence
+
+
+def test_a_crossing_has_its_rotor_speed_whatever_the_wind_speeds_are():
+    """Between distant points, the rotor speed is far from linear in the wind speed."""
+    diagram = known_diagram([0.4, 0.7], 2 * [4 * [0.01]])
+    _, table = campbell_opening(replace(diagram, wind_speed=np.array([0.0, 3.0, 20.0, 24.0])))
+    assert [row[2] for row in table.rows] == pytest.approx([8, 7])
 
 
 def test_negative_damping_is_marked_in_both_plots():

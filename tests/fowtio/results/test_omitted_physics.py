@@ -50,6 +50,22 @@ def test_the_governing_severe_sea_is_named(oc4_folder, tmp_path, rows, governing
     assert [alert.states for alert in alerts if alert.code == OMITTED_PHYSICS] == [(governing,)]
 
 
+@pytest.mark.extended
+def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(oc4_folder, tmp_path):
+    """The current has the largest quasi-static tension, and the flood has no valid result."""
+    (tmp_path / "study.fowt").write_text(
+        f'--- FOWTIO STUDY FILE ---\nSeas\n"{oc4_folder}/input/oc4.fst" Deck\n'
+        "--- LOAD CASES ---\nName Spectrum Hs Tp Current\n"
+        "storm jonswap 10 14 0\ncurrent jonswap 1 8 1.4\nflood jonswap 60 17 0\n"
+    )
+    *_, tension = run_document(fowtio.run_study(tmp_path / "study.fowt")).cover.cards
+    assert tension.note.split("; ") == [
+        "line 2, current",
+        "may be higher in storm, see the warning",
+        "without flood, see the error",
+    ]
+
+
 @pytest.mark.reference("decks")
 def test_the_warning_on_thick_columns_has_the_size_of_their_diffraction():
     model = fowtio.build(SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi/IEA-22-280-RWT-Semi.fst")

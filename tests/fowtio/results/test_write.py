@@ -627,6 +627,9 @@ def test_selector_legends_and_enlargement_in_a_browser(folder, loads, tmp_path):
         assert after == before
         assert found["printed"] == names
         assert found["hint"]
+    # The load cases share one number, so the hidden ones leave no gap.
+    numbers = re.findall(r'<h2><span class="count">(.*?)<', page.read_text("utf-8"))
+    assert numbers[1 : len(names) + 3] == ["2", *(f"3.{k + 1}" for k in range(len(names))), "4"]
     # Without scripts, nothing hides a load case.
     assert re.findall(r'<section id="[^"]*" data-case="(.*?)">', page.read_text("utf-8")) == names
 

@@ -20,7 +20,7 @@ from fowtio.validation import overlays
 from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.decay import compare_decay
 from fowtio.validation.figures import _rao_result
-from fowtio.validation.report import validation_document
+from fowtio.validation.report import _spectra_files, validation_document
 from fowtio.validation.study import StudyValidation
 
 pytestmark = pytest.mark.extended
@@ -329,6 +329,20 @@ def test_a_report_without_decay_tests_does_not_announce_them(oc4, steady):
         StudyValidation(operating_points=oc4, comparisons=(steady,), decays=())
     )
     assert not re.search(r"</span>[^<]*[Dd]ecay|Errors of the decay", to_html(document, {}, {}))
+
+
+def test_a_report_of_decays_alone_opens_with_them_and_names_its_limits(oc4, decays):
+    study = StudyValidation(operating_points=oc4, comparisons=(), decays=tuple(decays[:1]))
+    _, remark, figure, _ = validation_document(study).cover.opening
+    assert f"waves and wind (only decays of {decays[0].channel} are compared)" in remark
+    assert figure.group == "decays"
+
+
+def test_load_cases_with_similar_names_keep_their_own_figures_and_files(oc4, oc4_validation):
+    plus, minus = (replace(oc4_validation, case=name) for name in ("heading +30", "heading -30"))
+    study = StudyValidation(operating_points=oc4, comparisons=(plus, minus), decays=())
+    assert len(_spectra_files(study)) == 2
+    assert overlays.overlay(plus, "").group != overlays.overlay(minus, "").group
 
 
 @pytest.mark.extended

@@ -24,7 +24,8 @@ LIMITS = (5.0, 10.0)  # per cent
 LARGE_ERROR = 20.0  # per cent; beyond its sampling error, a larger one needs a warning
 _RESAMPLES = 10_000  # of the bootstrap
 _STATISTICS = {"std": "σ", "del": "DEL", "peak": "Peak"}
-_DECK, _WITH_BLADES, _WITHOUT_BLADES = "deck", ".lin files with blade data", ".lin files alone"
+_DECK = "deck"
+_WITH_BLADES, _WITHOUT_BLADES = ".lin files with blade data", ".lin files without blade data"
 _OPERATION, _STORM = "operation", "storm"
 
 

@@ -123,10 +123,11 @@ def _pooled(root: Path, scorecard: Sequence[pd.DataFrame]) -> tuple[str, str]:
     )
     peaks = pd.concat(from_mean)[["peak"]]
     remarks = (
-        "The load cases that were drawn after the development have a share of"
-        f" {accuracy.deck_shares(new_errors)}, from a deck. The peaks in the table include the"
-        " mean. If they are measured from the mean, the share of the peaks alone falls to"
-        f" {accuracy.deck_shares(peaks)}."
+        "The peaks in the table include the mean. If the mean is subtracted, fewer peaks are within"
+        f" 10 %: from a deck, {accuracy.deck_shares(peaks)}.\n\n"
+        "Most of the load cases also served the development of fowtio. The new load cases were"
+        " drawn at random afterwards. From a deck, the share of their results within 10 % is"
+        f" {accuracy.deck_shares(new_errors)}."
     )
     return (
         f"{markdown(accuracy.pooled_table(errors))}\n\n{remarks}",

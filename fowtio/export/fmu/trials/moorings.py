@@ -80,8 +80,8 @@ def mooring_trial(bench: Bench) -> Iterator[TrialFinding]:
             worst = errors.max()
             where = f" ({variables[errors.argmax()]} at an offset of {np.hypot(*shift[:2]):.3g} m)"
     text = (
-        f"The loads differ from those of the exact lines by up to {100 * worst:.1f} % of their"
-        f" change{where}; the limit is {100 * TOLERANCE:g} %."
+        f"The outputs differ from a solution with the exact lines by up to {100 * worst:.1f} % of"
+        f" their change{where}; the limit is {100 * TOLERANCE:g} %."
     )
     passed, gross = bool(worst <= TOLERANCE), not worst <= _GROSS
     yield TrialFinding(name="large offsets", passed=passed, text=text, gross=gross)
