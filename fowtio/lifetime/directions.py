@@ -98,9 +98,10 @@ class Directions:
         text = f"All load cases act in the direction {_degrees([self.main])}"
         if not self.further:
             return f"{text}."
+        sides = " The largest offset is also sought beside these directions." if self.sides else ""
         return (
             f"{text}. Those that govern an extreme or the fatigue are repeated in"
-            f" {_degrees(self.further)}, and the worst direction counts."
+            f" {_degrees(self.further)}, and the worst direction counts.{sides}"
         )
 
 

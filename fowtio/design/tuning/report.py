@@ -206,8 +206,10 @@ def outcome(tuning: Tuning) -> str:
     targets = trial.targets._asdict().items()
     options = " ".join(f"--{name.replace('_', '-')} {value:.3g}" for name, value in targets)
     if np.isfinite([trial.fatigue, tuning.before.fatigue]).all():
-        text += f" The tower-base DEL changes by {trial.fatigue / tuning.before.fatigue - 1:+.1%}."
-    return f"Tuned with {options}. {text}"
+        percent = 100 * (trial.fatigue / tuning.before.fatigue - 1)
+        effect = "raises" if percent > 0 else "lowers"
+        text = f"The tuning {effect} the tower-base DEL by {abs(percent):.1f} %. {text}"
+    return f"{text} The tuned gains follow from the options {options}."
 
 
 def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:

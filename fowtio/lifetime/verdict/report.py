@@ -109,6 +109,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
         count_text += f" solved of {study.interpolation.rows}"
     if study.hindcast is not None:
         count_text += f", with the record {study.hindcast.record.path.name}"
+    site = f". Site: {study.site.title}" if study.site else ""
     missing = (alert.message for alert in missing_design_cases(study.loads, study.design))
     added = [alert.message for alert in study.site_alerts if alert.code == ADDED]
     directions = study.directions.statement(study.loads.all_cases)
@@ -119,10 +120,10 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
     periods = tables.period_table(study.operating_point, with_tower=not has_tower_frequency)
     return Document(
         name="loads",
-        title=(source.title or source.path.stem) + (f" · {study.site.title}" if study.site else ""),
+        title=source.title or source.path.stem,
         cover=Cover(
             kind="Design verdict and loads over a lifetime",
-            origin=f"Study {source.path.name}, {count_text}",
+            origin=f"Study {source.path.name}, {count_text}{site}",
             commission=source.commission,
             verdicts=[study.verdict],
             tables=[scope, sheets["Verdict"], advice, Figures(["system"]), periods],

@@ -59,8 +59,8 @@ def farm_document(results: FarmResults, name: str) -> Document:
             kind="Frequency-domain analysis of a floating wind farm",
             origin=source.study.path.name,
             commission=source.study.commission,
-            lead=f"{with_count(len(farm.floaters), 'floating turbine')} with {lines} in the shared "
-            "moorings. Wakes and hydrodynamic interaction are not modelled.",
+            lead=f"The farm has {with_count(len(farm.floaters), 'floating turbine')}, and its"
+            f" shared moorings have {lines}. Wakes and hydrodynamic interaction are not modelled.",
             verdicts=[plausibility(results.alerts)],
             tables=key_figures,
             inputs=_input_files(results),
@@ -275,7 +275,8 @@ def _statistics(item: FarmCaseResult) -> Iterator[Table]:
 def _load_case_section(item: FarmCaseResult, results: FarmResults) -> Section:
     text = f"{tables.conditions_label(item.case)}. {_AXES} {del_note(results.settings)}"
     content: list[Block] = [text, _tensions(item), Figures(group=f"responses {item.case.name}")]
-    return Section(f"Responses and loads: {item.case.name}", content, fold=list(_statistics(item)))
+    name = item.case.name
+    return Section(f"Responses and loads: {name}", content, fold=list(_statistics(item)), case=name)
 
 
 def _modes_data(point: FarmPoint) -> list[dict[str, Any]]:
