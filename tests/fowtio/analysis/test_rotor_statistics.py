@@ -191,6 +191,10 @@ def test_histories_in_a_storm_have_the_statistics():
     """The line tensions and the motions other than yaw must agree."""
     storm = analysed("storm")
     missed = missed_statistics(storm, stored_hours("storm"))
+    # docs/reference/limits.md allows a quarter for the small mean thrust of a feathered rotor.
+    thrust = missed.pop(("mean", "RtAeroFxh"), None)
+    if thrust and abs(thrust.in_percent) > 25:
+        pytest.fail(f"the mean thrust misses: {thrust}")
     of_floater = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "T[", "T_a[")
     inexact = {name for name in storm.statistics.names if not name.startswith(of_floater)}
     fail_beyond_limits(missed, inexact)
