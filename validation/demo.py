@@ -100,6 +100,8 @@ def describe_modes(mbc: dict) -> str:
         f" {len(at_rest)} modes at {len(diagram['wind_speed'])} wind speeds. Without wind, the"
         f" surge period is {1 / at_rest['surge']:.0f} s, and the tower's fore-aft frequency is"
         f" {at_rest['tower_fa1']:.2f} Hz. The report lists where the rotor can excite a resonance."
+        " Without wind, steps 3 and 5 have a longer surge period, because .lin files lack the extra"
+        " added mass of slow motions."
     )
 
 
@@ -129,7 +131,8 @@ def describe_validation(validation: dict) -> str:
     return (
         f"Verdict: {validation['verdict']}. The model is compared with six OpenFAST runs in"
         " white-noise waves, which give the RAOs, with three free decays, and with three hours of"
-        f" operation at 18 m/s. The largest differences are: {groups}."
+        f" operation at 18 m/s. The largest differences are: {groups}. In operation, the tolerance"
+        " is 10 %, or 15 % for a fatigue load."
     )
 
 

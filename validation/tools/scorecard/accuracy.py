@@ -16,7 +16,7 @@ from itertools import product
 import numpy as np
 import pandas as pd
 
-from fowtio.alerts import WARNING_EFFECT
+from fowtio.alerts import WARNING_EFFECT, with_count
 from fowtio.report.table import Table, columns
 from model import catalogue
 
@@ -174,22 +174,30 @@ def true_warnings(errors: pd.DataFrame, statistics: pd.DataFrame) -> pd.Series:
 
 
 def warning_rates(errors: pd.DataFrame, statistics: pd.DataFrame) -> str:
-    """Return both error rates of the warnings on accuracy as sentences."""
+    """Return both error rates of the warnings on accuracy as two paragraphs."""
     unwarned, is_true = unwarned_errors(errors, statistics), true_warnings(errors, statistics)
     needless = ", ".join(f"`{code}` in `{case}`" for case, code in is_true.index[~is_true])
-    return (
-        f"A warning names {(~unwarned).sum()} of {len(unwarned)} design channels that err by more"
-        f" than {LARGE_ERROR:g} % beyond their sampling error. Of {len(is_true)} warnings on"
-        f" accuracy, {is_true.sum()} ({100 * is_true.mean():.0f} %) name a channel that errs by"
-        f" more than {100 * WARNING_EFFECT:g} %."
-    ) + (f" The other warnings are {needless}." if needless else "")
+    missed = (
+        f"**Missing warnings.** A channel needs a warning if its error exceeds {LARGE_ERROR:g} %"
+        " even after random scatter is allowed for. This applies to"
+        f" {with_count(len(unwarned), 'channel')}, and {unwarned.sum() or 'no'} warnings are"
+        " missing."
+    )
+    false_alarms = (
+        "**False alarms.** A warning on accuracy is justified if a channel that it names is more"
+        f" than {100 * WARNING_EFFECT:g} % wrong. Of {len(is_true)} such warnings, {is_true.sum()}"
+        " are justified."
+    )
+    if needless:
+        false_alarms += f" fowtio needlessly gives the warning {needless}."
+    return f"{missed}\n\n{false_alarms}"
 
 
 def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
     """Return a sentence on the load cases that have a paired record, but no long simulations."""
     lacking = paired.index.unique("case").difference(errors.index.unique("case"))
     names = " and ".join(f"`{name}`" for name in lacking)
-    return f"The table lacks {names}, which were not simulated for hours." if names else ""
+    return f"The table lacks {names}, for which `simulate` is too slow." if names else ""
 
 
 def share_with_interval(errors: pd.DataFrame, limit: float) -> tuple[float, float, float]:

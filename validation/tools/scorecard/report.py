@@ -26,8 +26,8 @@ _LIMITS = (
     "The model predicts each load case from the deck, at default settings. It takes only the "
     "resolution of the wind field from the OpenFAST records.",
     "The reference is another numerical model with the same input, not a measurement.",
-    "The records are of finite length. A channel with a wide sampling interval can count as "
-    "agreeing although its error is large.",
+    "The records are of finite length. A channel with a wide confidence interval can count as"
+    " agreeing although its error is large.",
     "The peaks have a score of their own, and do not enter the verdicts of the channels.",
 )
 
@@ -122,12 +122,15 @@ def _pooled(root: Path, scorecard: Sequence[pd.DataFrame]) -> tuple[str, str]:
         accuracy.blind_errors(*map(accuracy.from_the_mean, new)),
     )
     peaks = pd.concat(from_mean)[["peak"]]
+    new_count = len(new_errors.index.unique("case"))
     remarks = (
-        "The peaks in the table include the mean. If the mean is subtracted, fewer peaks are within"
-        f" 10 %: from a deck, {accuracy.deck_shares(peaks)}.\n\n"
-        "Most of the load cases also served the development of fowtio. The new load cases were"
-        " drawn at random afterwards. From a deck, the share of their results within 10 % is"
-        f" {accuracy.deck_shares(new_errors)}."
+        "For the peaks alone, the share from a deck is"
+        f" {accuracy.deck_shares(errors[['peak']])}. If each peak is measured from the mean instead"
+        f" of from zero, this share falls to {accuracy.deck_shares(peaks)}.\n\n"
+        f"Of the {len(errors.index.unique('case'))} load cases, {new_count} are new: their wind and"
+        " waves were drawn at random after fowtio had been developed with the others. From a deck,"
+        f" the share of their results within 10 % is {accuracy.deck_shares(new_errors)}. They"
+        " revealed one fault, which was corrected before these figures were measured."
     )
     return (
         f"{markdown(accuracy.pooled_table(errors))}\n\n{remarks}",

@@ -25,8 +25,8 @@ from validation.tools.scorecard.score import (
 CRITERION = (
     "A channel agrees when its standard deviation σ and its damage-equivalent load (DEL) are within"
     " 5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is"
-    " widened by the 95 % sampling interval of the reference. A missing channel does not agree."
-    " Peaks are scored separately, for the design channels and once for each record."
+    " widened by the 95 % confidence interval of OpenFAST's value. A missing channel does not"
+    " agree. Peaks are scored separately, for the design channels and once for each record."
 )
 PEAK_TOLERANCE = 10.0  # per cent; the peaks of one hour scatter too much for 5 %
 _LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
@@ -40,9 +40,9 @@ def headline(scores: pd.DataFrame) -> str:
     return (
         f"In {cases}, {held} of {len(scores)} channels "
         f"({100 * held / len(scores):.0f} %) agree with OpenFAST, {len(scores) - held - missing} "
-        f"fail and {missing} are missing. The median sampling interval of σ is "
-        f"±{scores['std_interval'].median():.1f} %; without the intervals, {strict} channels agree."
-        f" {peak_score(scores)}"
+        f"disagree, and fowtio lacks {missing or 'none'}. These counts allow for the random scatter"
+        f" of OpenFAST's records, which is typically ±{scores['std_interval'].median():.1f} % for"
+        f" σ. Without that allowance, {strict} channels agree. {peak_score(scores)}"
     )
 
 
@@ -79,7 +79,7 @@ def peak_score(scores: pd.DataFrame) -> str:
     low, high = (errors < -PEAK_TOLERANCE).sum(), (errors > PEAK_TOLERANCE).sum()
     return (
         f"Of {len(errors)} peaks of design channels, {len(errors) - low - high} are within"
-        f" {PEAK_TOLERANCE:g} %, {low} are lower and {high} are higher."
+        f" {PEAK_TOLERANCE:g} %, {low} are too low and {high} are too high."
     )
 
 
@@ -95,7 +95,7 @@ def gross_summary(scores: pd.DataFrame) -> Table:
     )
     return Table(
         name="gross",
-        title=f"Errors beyond {GROSS_ERROR:g} % plus the sampling interval",
+        title=f"Errors beyond {GROSS_ERROR:g} % plus the confidence interval",
         columns=columns("Load case | Channels | Warnings"),
         rows=rows,
     )
@@ -182,7 +182,7 @@ def case_details(case: CaseScore) -> Table:
         title=f"{case.name}: statistics of OpenFAST and errors of fowtio",
         columns=columns("Channel | Verdict | Unit", *(f"{n} [{ROW}] | Error [%]" for n in labels)),
         rows=tuple(rows),
-        note="Each error is fowtio's value minus that of OpenFAST; ± gives the 95 % sampling "
+        note="Each error is fowtio's value minus OpenFAST's value; ± gives the 95 % confidence "
         "interval of the reference.",
     )
 
@@ -217,7 +217,7 @@ def _summary(label: str, groups: Iterable[tuple[str, pd.DataFrame]]) -> Table:
         title=f"Errors by {label.lower()}",
         columns=columns(label, "Agree | Missing [:.0f]", *statistics, "σ interval [%:.1f]"),
         rows=tuple(rows),
-        note="The medians are those of the absolute errors and of the 95 % sampling intervals. "
+        note="The table has the medians of the absolute errors and of the 95 % intervals. "
         "The peak is the magnitude of the larger extreme, maximum or minimum.",
     )
 
