@@ -100,8 +100,8 @@ def describe_modes(mbc: dict) -> str:
         f" {len(at_rest)} modes at {len(diagram['wind_speed'])} wind speeds. Without wind, the"
         f" surge period is {1 / at_rest['surge']:.0f} s, and the tower's fore-aft frequency is"
         f" {at_rest['tower_fa1']:.2f} Hz. The report lists where the rotor can excite a resonance."
-        " Without wind, steps 3 and 5 have a longer surge period, because .lin files lack the extra"
-        " added mass of slow motions."
+        " Without wind, steps 3 and 5 have a longer surge period, because these files lack the"
+        " extra added mass of slow motions."
     )
 
 

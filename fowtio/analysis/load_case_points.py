@@ -131,7 +131,8 @@ def modal_points(model: Model, speeds: Sequence[float] = ()) -> OperatingPoints:
     controlled turbine linear, so that it has poles.
     """
     cases = model.source.load_cases if model.source else ()
-    by_speed = {case.wind_speed: case for case in cases if case.parked is None}
+    operating = [case for case in cases if case.wind_speed and case.parked is None]
+    by_speed = {case.wind_speed: case for case in operating}
     at_speeds = [by_speed.get(speed) or steady_case(float(speed)) for speed in speeds]
     chosen = at_speeds if at_speeds else list(cases)
     if not chosen:

@@ -8,7 +8,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, with_count
-from fowtio.analysis.load_case import LoadCase, parked_label
+from fowtio.analysis.load_case import LoadCase, parked_label, water_labels
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.events import NOT_FEATHERED
@@ -138,10 +138,7 @@ def conditions_label(case: LoadCase) -> str:
         parts.append(f"wind {np.degrees(case.wind_heading):z.0f}°")
     if any(sea.heading for sea in seas):
         parts.append(f"waves {' and '.join(f'{np.degrees(s.heading):z.0f}°' for s in seas)}")
-    if case.current is not None and not case.current.still:
-        parts.append(f"current {case.current.sub_surface:.2g} m/s")
-    if case.water_level:
-        parts.append(f"water level {case.water_level:+.3g} m".replace("-", "−"))
+    parts += water_labels(case.operation)
     operation = operation_label(case)
     return ", ".join(parts if operation == "operating" else [*parts, operation])
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 
 import numpy as np
 
-from fowtio.analysis.load_case import LoadCase, point_label
+from fowtio.analysis.load_case import LoadCase, parked_label, point_label, water_labels
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.model import Model, ModelOptions
 from fowtio.analysis.results import LoadCaseResult
@@ -107,12 +107,12 @@ def strongest_headings(wave_spectrum: np.ndarray) -> list[int]:
 
 
 def conditions_label(case: LoadCase) -> str:
-    """Return the sea and the wind of a load case in one line."""
+    """Return the sea, the wind, the current and the water level of a load case in one line."""
     wind = "no wind, parked"
     if case.wind_speed:
         wind = f"wind {point_label(case.wind_speed, case.parked)}, {_turbulence(case)}"
     seas = " and ".join(map(sea_label, case.seas))
-    return f"{seas[0].upper()}{seas[1:]}; {wind}"
+    return "; ".join([seas[0].upper() + seas[1:], wind, *water_labels(case.operation)])
 
 
 def sea_label(sea: SeaState) -> str:
@@ -143,40 +143,42 @@ def _turbulence(case: LoadCase) -> str:
 
 def conditions(operating_points: OperatingPoints) -> Table:
     """Return the load cases of a study."""
-    rows = []
-    for case in operating_points.cases:
-        sea = case.sea
-        no_waves = sea.kind == "still"
-        spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
-        if sea.spreading and sea.spreading_range < 2 * np.pi:
-            spreading += f" over {np.degrees(sea.spreading_range):g}°"
-        gamma = sea.gamma
-        if sea.kind == "jonswap" and gamma is None and sea.height and sea.period:
-            gamma = default_gamma(sea.height, sea.period)
-        rows.append(
-            (
-                case.name,
-                float(case.wind_speed) or None,
-                _turbulence(case),
-                f"regular, H {sea.height / np.sqrt(2):.4g} m"
-                if sea.regular
-                else _SEAS.get(sea.kind, sea.kind),
-                None if no_waves or sea.regular else sea.height,
-                None if sea.band and not sea.regular else sea.period,
-                gamma,
-                None if no_waves else float(np.degrees(sea.heading)),
-                "–" if no_waves else spreading,
-            )
-        )
-    return Table(
-        name="conditions",
-        title="Load cases",
-        columns=columns(
-            "Load case | Wind [m/s] | Turbulence | Sea | Hs [m] | Tp [s] | Gamma | "
-            "Heading [deg:.1f] | Spreading"
-        ),
-        rows=tuple(rows),
-    )
+    rows = [_conditions(case, operating_points.model) for case in operating_points.cases]
+    return table_of("conditions", "Load cases", transposed(rows))
+
+
+def _conditions(case: LoadCase, model: Model) -> dict[str, object]:
+    """Return one row of `conditions` by column heading."""
+    sea = case.sea
+    no_waves = sea.kind == "still"
+    kind = _SEAS.get(sea.kind, sea.kind)
+    spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
+    if sea.spreading and sea.spreading_range < 2 * np.pi:
+        spreading += f" over {np.degrees(sea.spreading_range):g}°"
+    gamma = sea.gamma
+    if sea.kind == "jonswap" and gamma is None and sea.height and sea.period:
+        gamma = default_gamma(sea.height, sea.period)
+    row: dict[str, object] = {
+        "Load case": case.name,
+        "Wind [m/s]": float(case.wind_speed) or None,
+        "Turbulence": _turbulence(case),
+        "Sea": f"regular, H {sea.height / np.sqrt(2):.4g} m" if sea.regular else kind,
+        "Hs [m]": None if no_waves or sea.regular else sea.height,
+        "Tp [s]": None if sea.band and not sea.regular else sea.period,
+        "Gamma": gamma,
+        "Heading [deg:.1f]": None if no_waves else float(np.degrees(sea.heading)),
+        "Spreading": "–" if no_waves else spreading,
+    }
+
+    # The rarer conditions share one column, which most studies do not need.
+    operation = case.operation
+    angles = {"wind direction": operation.wind_heading, "yaw error": operation.yaw_error}
+    further = [parked_label(case.parked)] if case.parked and case.wind_speed else []
+    further += (f"{name} {np.degrees(angle):.3g}°" for name, angle in angles.items() if angle)
+    further += water_labels(operation, model.current)
+    if further:
+        row["Further conditions"] = ", ".join(further)
+    return row
 
 
 def summary(loads: Sequence[LoadCaseResult]) -> Table:

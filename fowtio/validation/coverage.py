@@ -5,22 +5,25 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from fowtio.alerts import first_few, with_count
+from fowtio.formats.series.record import MEAN_REMOVED
 from fowtio.report.quantities import tension_names
 from fowtio.study.references import VALIDATION
 from fowtio.validation.criteria import NOT_EVALUATED
 from fowtio.validation.differences import joined
 from fowtio.validation.evaluation import MAIN_CHANNELS
-from fowtio.validation.results import Validation
+from fowtio.validation.results import MEAN, Validation
 from fowtio.validation.study import StudyValidation
 
 _EXCLUDED, _NOT_RECORDED = "excluded by the study", "not found in the records"
 _NO_WIND_FIELD = "too uncertain without the wind field"
+_IMPORTANT = (*MAIN_CHANNELS, "PtfmSway", "PtfmRoll", "PtfmYaw")
 _MOST_NAMED = 8  # files; the report lists the others
 
 
 def not_covered(study: StudyValidation) -> list[str]:
     """Return a phrase, with its reason in parentheses, for each thing that the verdict omits."""
-    phrases = list(_channel_phrases([c for c in study.comparisons if c.evidence.use == VALIDATION]))
+    comparisons = [c for c in study.comparisons if c.evidence.use == VALIDATION]
+    phrases = [*_channel_phrases(comparisons), *_case_phrases(comparisons)]
     if study.decays and not study.comparisons:
         released = joined(list(dict.fromkeys(decay.channel for decay in study.decays)))
         phrases.append(f"other motions, or waves and wind (only decays of {released} are compared)")
@@ -36,8 +39,16 @@ def not_covered(study: StudyValidation) -> list[str]:
             phrases.append(f"{joined(names)} ({reason})")
     if others := study.cases_without_reference:
         noun = "load cases" if len(others) > 1 else "load case"
-        phrases.append(f"the {noun} {first_few(others)} (no reference)")
+        phrases.append(f"the {noun} {first_few(others)} (no usable reference)")
     return phrases
+
+
+def _case_phrases(comparisons: Sequence[Validation]) -> Iterator[str]:
+    """Yield what the records of some load cases cannot show in any channel."""
+    if static := [c.title for c in comparisons if c.kind == MEAN]:
+        yield f"the dynamic response in {first_few(static)} (no waves or turbulence in the records)"
+    if without_means := [c.title for c in comparisons if c.reference.zero == MEAN_REMOVED]:
+        yield f"the mean motions and loads in {first_few(without_means)} ({_EXCLUDED})"
 
 
 def _channel_phrases(comparisons: Sequence[Validation]) -> Iterator[str]:
@@ -74,8 +85,8 @@ def _gaps(comparison: Validation) -> Iterator[tuple[str, str, str]]:
 
 
 def _important(names: Sequence[str]) -> list[str]:
-    """Return the main channels and the mooring lines among some channels."""
-    return [*(name for name in names if name in MAIN_CHANNELS), *tension_names(names)]
+    """Return the platform motions, main channels and mooring lines among some channels."""
+    return [*(name for name in names if name in _IMPORTANT), *tension_names(names)]
 
 
 def _named(channels: Iterable[str]) -> str:

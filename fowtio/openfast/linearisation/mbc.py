@@ -18,7 +18,7 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.report.quantities import dof_label
 from fowtio.results.report.campbell import Campbell, condition_label, tracked
 from fowtio.study.turbine.lin_deck import deck_second_order
-from fowtio.study.turbine.lin_files import WIND_TOLERANCE, has_euler_angles, have_same_speed
+from fowtio.study.turbine.lin_files import IDLING, WIND_TOLERANCE, has_euler_angles, have_same_speed
 from model.describe import brief_repr
 from model.turbine.linearisation import mbc as transformation
 from model.turbine.linearisation.load_inputs import LoadInputs
@@ -114,9 +114,11 @@ def mbc(files: str | Path | Sequence[str | Path], *, progress: Progress | None =
     points = tuple(_averaged(records) for records in groups)
     alerts = [a for p, g in zip(points, groups, strict=True) for a in _alerts(p, g[0])]
     speeds = [(p.wind_speed, p.state_space.rotor_speed) for p in points]
+    operating = [abs(rotor_speed) >= IDLING for _, rotor_speed in speeds]
+    modes = [p.modes for p in points]
     return MbcResult(
         points=points,
-        campbell=tracked("Linearisation", points[0].blades, speeds, [p.modes for p in points]),
+        campbell=tracked("Linearisation", points[0].blades, speeds, operating, modes),
         alerts=tuple(dict.fromkeys([*alerts, *_mixed_models(points)])),
     )
 

@@ -24,7 +24,7 @@ from fowtio.report.table import Table, columns, damping_cell
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Study, load
 from model.describe import brief_repr, quantity
-from model.turbine.linearisation.modes import STANDSTILL, NamedModes, named_modes, track
+from model.turbine.linearisation.modes import NamedModes, named_modes, track
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
@@ -48,6 +48,8 @@ class Campbell:
         Source of the modes, for the legend.
     wind_speed, rotor_speed : (p,) array
         Mean wind speed [m/s], NaN if unknown, and rotor speed [rad/s] at each operating point.
+    operating : (p,) bool array
+        False where the rotor is parked or idles. Resonances are sought between the other points.
     names : tuple of str
         Such as "pitch", "tower_fa1" or "edge1_backward_whirl".
     frequency_hz, damping_ratio : (k, p) array
@@ -60,6 +62,7 @@ class Campbell:
     blades: int
     wind_speed: np.ndarray = quantity("m/s")
     rotor_speed: np.ndarray = quantity("rad/s")
+    operating: np.ndarray
     names: tuple[str, ...]
     frequency_hz: np.ndarray = quantity("Hz")
     damping_ratio: np.ndarray = quantity("-")
@@ -124,12 +127,16 @@ def condition_label(wind_speed: float, rotor_speed: float) -> str:
 
 
 def tracked(
-    label: str, blades: int, speeds: Sequence[tuple[float, float]], points: Sequence[NamedModes]
+    label: str,
+    blades: int,
+    speeds: Sequence[tuple[float, float]],
+    operating: Sequence[bool],
+    points: Sequence[NamedModes],
 ) -> Campbell:
     """Track modes through operating points, and return their Campbell diagram.
 
-    For each operating point, `speeds` has the wind speed [m/s] and the rotor speed [rad/s], and
-    `points` has the modes.
+    For each operating point, `speeds` has the wind speed [m/s] and the rotor speed [rad/s],
+    `operating` says whether the rotor is neither parked nor idling, and `points` has the modes.
     """
     names, index, mac = track(points)
 
@@ -144,6 +151,7 @@ def tracked(
         blades=blades,
         wind_speed=wind,
         rotor_speed=rotor,
+        operating=np.array(operating, dtype=bool),
         names=tuple(names),
         frequency_hz=gathered("frequency") / (2 * np.pi),
         damping_ratio=gathered("damping_ratio"),
@@ -190,6 +198,7 @@ def campbell_of_points(operating_points: OperatingPoints) -> Campbell:
         "fowtio",
         operating_points.model.structure.rotor.blades,
         [(p.wind_speed, p.turbine.rotor_speed) for p in points],
+        [p.wind_speed > 0 and p.operation.parked is None for p in points],
         [named_modes(p.modes, p.system.dofs) for p in points],
     )
 
@@ -205,25 +214,45 @@ def campbell_section(diagram: Campbell, max_frequency: float = MAX_FREQUENCY) ->
 def campbell_opening(
     diagram: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
 ) -> list[Block]:
-    """Return what opens a report: the frequencies of the structure, and the resonances."""
+    """Return what opens a report: the diagram, its resonances, and modes with negative damping."""
+    return [*_resonances(diagram, axis, max_frequency), *_instabilities(diagram, max_frequency)]
+
+
+def _instabilities(diagram: Campbell, max_frequency: float) -> Iterator[str]:
+    """Yield a sentence for each mode with negative damping, which the opening figure may lack."""
+    for name, row in _below(diagram, max_frequency).items():
+        worst = np.nanargmin(diagram.damping_ratio[row])
+        percent = 100 * diagram.damping_ratio[row, worst]
+        if percent < -_MIN_DAMPING:
+            where = condition_label(diagram.wind_speed[worst], diagram.rotor_speed[worst])
+            yield f"{dof_label(name)} has negative damping, down to −{-percent:.2g} % at {where}."
+
+
+def _resonances(diagram: Campbell, axis: str | None, max_frequency: float) -> list[Block]:
+    """Return the figure of the structure's frequencies, and the table of its crossings."""
     _, abscissae = _abscissae([diagram], axis)
-    crossings = rotor_crossings(diagram, abscissae[diagram], _below(diagram, max_frequency))
+    crossings = [
+        crossing
+        for crossing in rotor_crossings(diagram, abscissae[diagram], diagram.names)
+        if crossing.frequency_hz < max_frequency
+    ]
     lightly_damped = f"with less than {100 * _RESONANT:g} % of damping"
     figure = Figures(["resonances"])
     _, one_p = _turning(diagram, abscissae[diagram])
     if len(one_p) < 2:
         return [
             figure,
-            "Crossings of rotor harmonics need two operating points with a turning rotor.",
+            "Crossings of rotor harmonics need two points at which the turbine operates.",
         ]
     *lower, highest = (f"{order}P" for order in _harmonic_orders(diagram))
     rpm = " to ".join(dict.fromkeys(f"{60 * hertz:.1f}" for hertz in (one_p.min(), one_p.max())))
     examined = (
-        f"The search covers {', '.join(lower)} and {highest}, the modes below {max_frequency:g} Hz,"
-        f" and rotor speeds of {rpm} rpm."
+        f"The search covers {', '.join(lower)} and {highest}, frequencies below {max_frequency:g}"
+        f" Hz, and rotor speeds of {rpm} rpm."
     )
     if not crossings:
-        return [f"{examined} There, no mode {lightly_damped} crosses a rotor harmonic.", figure]
+        finding = f"There, no mode {lightly_damped} crosses a rotor harmonic."
+        return [f"{examined} {finding} To search other rotor speeds, add operating points.", figure]
     table = Table(
         name="crossings",
         title=f"Crossings of rotor harmonics by modes {lightly_damped}",
@@ -256,8 +285,8 @@ def campbell_drawings(
             group="modes",
             title="Frequencies and damping of all modes",
             caption="Undamped natural frequencies and damping ratios in the fixed frame. Lines"
-            " connect modes of similar shape; they are dotted to standstill. Grey bands are rotor"
-            " harmonics.",
+            " connect modes of similar shape; they are dotted towards a parked or idling rotor."
+            " Grey bands are rotor harmonics.",
             figure=whole,
         ),
         Drawing(
@@ -395,8 +424,8 @@ def _legend_entries(diagrams: Sequence[Campbell]) -> list[Curve]:
 
 
 def _turning(diagram: Campbell, speeds: np.ndarray) -> tuple[list[int], np.ndarray]:
-    """Return the points with a turning rotor in the order of their `speeds`, and 1P there [Hz]."""
-    turning = [k for k in np.argsort(speeds) if abs(diagram.rotor_speed[k]) > STANDSTILL]
+    """Return the points of operation in the order of their `speeds`, and 1P there [Hz]."""
+    turning = [k for k in np.argsort(speeds) if diagram.operating[k]]
     return turning, np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
 
 
@@ -487,7 +516,7 @@ def _rotor_frequency(
     """Return the curve of the rotor frequency 1P in a Campbell diagram, as x and y [Hz].
 
     `speeds` are the positions of the operating points on the axis `x`. The curve covers only the
-    points at which the rotor turns.
+    points at which the turbine operates.
     """
     turning, hertz = _turning(diagram, speeds)
     if not turning:
@@ -524,10 +553,9 @@ def _curves(
             label = "" if name in labelled_modes else dof_label(name)
             labelled_modes.add(name)
             yield replace(_point_style(line, number), label=label)
-            if number == 0:  # a dotted line, overdrawn by a solid one where the rotor turns
-                turning = np.where(np.abs(diagram.rotor_speed) > STANDSTILL, y, np.nan)
+            if number == 0:  # a dotted line, overdrawn by a solid one where the turbine operates
                 yield replace(line, dash=chart.DOTTED, width=0.8)
-                yield replace(line, y=turning)
+                yield replace(line, y=np.where(diagram.operating, y, np.nan))
 
 
 def _point_style(curve: Curve, number: int) -> Curve:

@@ -19,6 +19,7 @@ from fowtio.alerts import (
     plausibility,
     with_count,
 )
+from fowtio.analysis.load_case import water_labels
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
@@ -268,7 +269,7 @@ def _load_case_section(item: LoadCaseResult) -> Section:
 def _mode_cards(operating_points: OperatingPoints) -> list[Card]:
     """Return the platform's natural periods and the tower's frequency at the first point."""
     first = operating_points.points[0]
-    where = first.label
+    where = ", ".join([first.label, *water_labels(first.operation, operating_points.model.current)])
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))
     cards = [
         Card(label=f"{dof_label(dof)}, natural period", value=f"{1 / hertz[dof]:.1f} s", note=where)
@@ -327,20 +328,27 @@ def _reservations(
 ) -> Iterator[str]:
     """Yield why the maximum of a channel in a load case may not be the largest of its `rivals`."""
     solved = [item.case.name for item in results.case_results]
-    too_low = [
-        name
-        for name in solved
-        if any(set(rivals) & set(alert.channels) for alert in _too_low(results.alerts, name))
-    ]
-    doubtful = {name for alert in concerning(results.alerts, [case]) for name in alert.channels}
+    own_alerts = concerning(results.alerts, [case])
+    too_low = [name for name in solved if _name_any(_too_low(results.alerts, name), rivals)]
+    doubtful = [name for name in solved if _name_any(concerning(results.alerts, [name]), rivals)]
     if case in too_low:
         yield "too low, see the warning"
     elif too_low:
         yield f"may be higher in {first_few(too_low)}, see the warning"
-    elif doubtful & {channel, *COMPONENTS.get(channel, ())}:
+    elif _name_any(own_alerts, [channel]):
         yield "doubtful, see the warnings"
+    elif doubtful:
+        yield f"may be higher in {first_few(doubtful)}, see the warnings"
+    elif any(not alert.channels for alert in own_alerts):  # such a warning can concern any result
+        yield "see the warnings"
     if failed := [other.name for other in results.cases if other.name not in solved]:
         yield f"without {first_few(failed)}, see the error"
+
+
+def _name_any(alerts: Sequence[Alert], channels: Sequence[str]) -> bool:
+    """Return whether an alert names one of the channels, or a component of such a resultant."""
+    names = {name for channel in channels for name in (channel, *COMPONENTS.get(channel, ()))}
+    return any(names.intersection(alert.channels) for alert in alerts)
 
 
 def _description(operating_points: OperatingPoints) -> Rows:

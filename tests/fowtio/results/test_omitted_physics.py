@@ -1,13 +1,16 @@
 """`run` measures what quasi-static lines and missing drift cost in a storm."""
 
 import re
+from dataclasses import replace
 
 import numpy as np
 import pytest
 
 import fowtio
+from fowtio.alerts import WARNING, Alert
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
+from fowtio.results.tables import conditions
 from fowtio.study.design_physics import with_design_physics
 from validation.tools.third_party import SHARED
 
@@ -64,6 +67,28 @@ def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(oc4_folder, 
         "may be higher in storm, see the warning",
         "without flood, see the error",
     ]
+
+
+@pytest.mark.extended
+def test_the_cards_name_the_current_and_the_warnings_that_concern_them(oc4_folder, tmp_path):
+    (tmp_path / "study.fowt").write_text(
+        f'--- FOWTIO STUDY FILE ---\nSeas\n"{oc4_folder}/input/oc4.fst" Deck\n'
+        "--- LOAD CASES ---\nName Spectrum Hs Tp Current\n"
+        "stream jonswap 3 9 0.5\ncalm jonswap 1 9 0\n"
+    )
+    results = fowtio.run_study(tmp_path / "study.fowt")
+
+    def notes(**fields):
+        alert = Alert(severity=WARNING, code="planted", message="", **fields)
+        cover = run_document(replace(results, alerts=(alert,))).cover
+        return {card.label.removeprefix("Expected maximum "): card.note for card in cover.cards}
+
+    of_moment = notes(states=("calm",), channels=("TwrBsMyt",))
+    assert of_moment["Surge, natural period"].endswith("current 0.5 m/s")
+    assert of_moment["tower-base moment"].startswith("stream; may be higher in calm")
+    assert of_moment["offset"] == "stream"
+    assert notes(states=("stream",))["offset"] == "stream; see the warnings"
+    assert [row[-1] for row in conditions(results).rows] == ["current 0.5 m/s", None]
 
 
 @pytest.mark.reference("decks")

@@ -92,6 +92,14 @@ def test_a_pass_names_what_it_does_not_cover(partial_study):
 
 
 @pytest.mark.extended
+def test_a_pass_names_missing_motions_and_means_that_were_removed(oc4, record):
+    study = validated(oc4, record.drop(columns=["PtfmYaw"], errors="ignore"), zero="mean")
+    phrases = not_covered(study)
+    assert any("PtfmYaw" in phrase for phrase in phrases)
+    assert any(phrase.startswith("the mean motions") for phrase in phrases)
+
+
+@pytest.mark.extended
 def test_the_printed_report_has_no_gaps_in_its_numbers(partial_study):
     page = to_html(validation_document(partial_study), {}, {})
     printed, count = re.subn(

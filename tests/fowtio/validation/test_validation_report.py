@@ -18,6 +18,7 @@ from fowtio.report.html import to_html
 from fowtio.study.references import matches
 from fowtio.validation import overlays
 from fowtio.validation.against_reference import validate_reference
+from fowtio.validation.coverage import not_covered
 from fowtio.validation.decay import compare_decay
 from fowtio.validation.figures import _rao_result
 from fowtio.validation.report import _spectra_files, validation_document
@@ -112,6 +113,11 @@ def test_means_alone_are_judged_in_steady_wind(steady):
     assert steady.passed
     assert of(steady, "PtfmPitch").verdict == "pass"
     assert of(steady, "PtfmYaw").verdict == "not evaluated"
+
+
+def test_a_pass_of_means_alone_says_that_it_covers_no_dynamics(oc4, steady):
+    study = StudyValidation(operating_points=oc4, comparisons=(steady,))
+    assert any(phrase.startswith("the dynamic response") for phrase in not_covered(study))
 
 
 # --- decays ---------------------------------------------------------------------------------------
