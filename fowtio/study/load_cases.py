@@ -234,7 +234,14 @@ _LOAD_CASE = (
         "power-law exponent of the wind profile, which needs the blade model; -: as in the files",
         None,
     ),
-    Value("BladePitch", "blade_pitch", number("deg"), "of a parked or idling turbine", np.pi / 2),
+    Value(
+        "BladePitch",
+        "blade_pitch",
+        number("deg"),
+        "of a parked or idling turbine. Without wind, the rotor keeps the pitch and the azimuth of"
+        " the deck, unless the row gives BladePitch, Azimuth or YawError",
+        np.pi / 2,
+    ),
     Value(
         "Azimuth",
         "azimuth",

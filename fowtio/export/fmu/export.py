@@ -223,6 +223,7 @@ def export_fmu(
     )
 
     result = linearised.result
+    description = _describe(linearised, path, model_exchange)
     fmu_alerts = [
         *linearised.alerts,
         *stability_alerts(*(space.a for space in linearised.spaces)),
@@ -230,10 +231,12 @@ def export_fmu(
             operating_points.model, result, linearised.groups, linearised.tables.drift
         ),
         *unreached_alerts(linearised),
+        *transient_alerts(linearised, description),
     ]
     # These alerts are written into the FMU, for users who receive nothing else.
     substitutes = substitute_alerts(operating_points.model, result.point)
-    description = _describe(linearised, path, model_exchange, [*substitutes, *fmu_alerts])
+    messages = [alert.message for alert in (*substitutes, *fmu_alerts)]
+    description = replace(description, notes=description.notes | {"omitted": messages})
 
     files = {}
     findings: list[TrialFinding] = []
@@ -261,7 +264,6 @@ def export_fmu(
         *trial_alerts(findings),
         *lead_alerts(exported.lead_errors, linearised.reduction.time_advance),
         *fmu_alerts,
-        *transient_alerts(linearised, description),
     ]
     return replace(exported, alerts=tuple(by_severity(alerts)))
 
@@ -377,12 +379,10 @@ def _check_names(kind: str, names: Sequence[str], known: Sequence[str]) -> None:
             raise ModelError(f"{kind} {name!r} is unknown; there are {', '.join(known)}")
 
 
-def _describe(
-    linearised: Linearised, path: Path, model_exchange: bool, omitted: Sequence[Alert]
-) -> Description:
+def _describe(linearised: Linearised, path: Path, model_exchange: bool) -> Description:
     """Return the description of the FMU, in which the signals of its nonlinear parts are hidden.
 
-    The file `path` gives its name. The alerts in `omitted` are stored in its notes.
+    The file `path` gives its name.
     """
     model = linearised.result.model
     tables = linearised.tables
@@ -414,7 +414,7 @@ def _describe(
         # A controller has time steps of its own, which Model Exchange does not allow.
         model_exchange=model_exchange and not tables.controlled,
         substep=longest_substep(linearised.point),
-        notes=_notes(model, linearised) | {"omitted": [alert.message for alert in omitted]},
+        notes=_notes(model, linearised),
     )
 
 

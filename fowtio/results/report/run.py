@@ -326,7 +326,7 @@ def _extreme_cards(results: StudyResults) -> list[Card]:
 def _reservations(
     results: StudyResults, case: str, channel: str, rivals: Sequence[str]
 ) -> Iterator[str]:
-    """Yield why the maximum of a channel in a load case may not be the largest of its `rivals`."""
+    """Yield why the maximum of a channel in a load case may understate it or its `rivals`."""
     solved = [item.case.name for item in results.case_results]
     own_alerts = concerning(results.alerts, [case])
     too_low = [name for name in solved if _name_any(_too_low(results.alerts, name), rivals)]
@@ -341,6 +341,8 @@ def _reservations(
         yield f"may be higher in {first_few(doubtful)}, see the warnings"
     elif any(not alert.channels for alert in own_alerts):  # such a warning can concern any result
         yield "see the warnings"
+    if not (results[case].case.wave_height or tables.has_wind(results[case])):
+        yield "no waves or turbulence"
     if failed := [other.name for other in results.cases if other.name not in solved]:
         yield f"without {first_few(failed)}, see the error"
 

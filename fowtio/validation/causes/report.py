@@ -166,6 +166,11 @@ def summary(comparisons: Sequence[Validation]) -> list[str]:
     if unexplained:
         titles = first_few(comparison.title for comparison in unexplained)
         sentences.append(f"No cause was established for {titles}.")
+    if leads := dict.fromkeys(cause.subject for c in unexplained for cause in c.causes):
+        sentences.append(
+            f"However, fewer checks fail after a change of the {first_few(leads)}; see the table"
+            ' "Causes found by experiment".'
+        )
     if untried := dict.fromkeys(s for c in unexplained if c.search for s in c.search.untried):
         sentences.append(f"The search ended before it tried {first_few(untried)}.")
     return [*sentences, *_not_searched(comparisons)]

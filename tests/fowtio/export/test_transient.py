@@ -1,5 +1,8 @@
 """The warning of a long initial transient, against a simulation of the FMU."""
 
+import html
+from zipfile import ZipFile
+
 import pytest
 
 import fowtio
@@ -13,7 +16,9 @@ def test_a_floater_in_a_low_sea_settles_in_the_stated_time(oc4, tmp_path):
     exported = fowtio.export_fmu(
         assemble_model(oc4.model, [low], fowtio.Settings()), tmp_path, inputs=["sea"]
     )
-    assert "fmu_transient" in [alert.code for alert in exported.alerts]
+    (warning,) = (alert for alert in exported.alerts if alert.code == "fmu_transient")
+    with ZipFile(exported.files["2.0"]) as fmu:  # for users who receive nothing else
+        assert warning.message in html.unescape(fmu.read("documentation/index.html").decode())
 
     simulation = fowtio.simulate_fmu(
         exported.files["2.0"],

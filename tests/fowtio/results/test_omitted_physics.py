@@ -8,6 +8,7 @@ import pytest
 
 import fowtio
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.load_case_points import steady_case
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
 from fowtio.results.tables import conditions
@@ -89,6 +90,12 @@ def test_the_cards_name_the_current_and_the_warnings_that_concern_them(oc4_folde
     assert of_moment["offset"] == "stream"
     assert notes(states=("stream",))["offset"] == "stream; see the warnings"
     assert [row[-1] for row in conditions(results).rows] == ["current 0.5 m/s", None]
+
+
+@pytest.mark.extended
+def test_the_cards_say_when_nothing_excites_the_floater(oc4):
+    cards = run_document(fowtio.analyse(oc4.model, [steady_case(0.0)])).cover.cards
+    assert cards[-1].note.endswith("no waves or turbulence")
 
 
 @pytest.mark.reference("decks")

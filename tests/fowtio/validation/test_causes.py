@@ -98,6 +98,11 @@ def test_the_only_trial_is_that_of_the_failing_group(storm, tmp_path, monkeypatc
     assert "current" in found.search.untried
     assert found.causes[0].established
 
+    # A change that helps is named on the first page even if it is not established as the cause.
+    doubted = replace(found.causes[0], doubt="another change helps too")
+    unexplained = replace(found, search=replace(found.search, causes=(doubted,)))
+    assert any("However" in text and doubted.subject in text for text in summary([unexplained]))
+
 
 @pytest.mark.extended
 def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder, tmp_path):
