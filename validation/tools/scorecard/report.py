@@ -125,12 +125,13 @@ def _pooled(root: Path, scorecard: Sequence[pd.DataFrame]) -> tuple[str, str]:
     new_count = len(new_errors.index.unique("case"))
     remarks = (
         "For the peaks alone, the share from a deck is"
-        f" {accuracy.deck_shares(errors[['peak']])}. If each peak is measured from the mean instead"
-        f" of from zero, this share falls to {accuracy.deck_shares(peaks)}.\n\n"
-        f"Of the {len(errors.index.unique('case'))} load cases, {new_count} are new: their wind and"
-        " waves were drawn at random after fowtio had been developed with the others. From a deck,"
-        f" the share of their results within 10 % is {accuracy.deck_shares(new_errors)}. They"
-        " revealed one fault, which was corrected before these figures were measured."
+        f" {accuracy.deck_shares(errors[['peak']])}. These peaks include the mean load. For"
+        f" the peak minus the mean, the share falls to {accuracy.deck_shares(peaks)}.\n\n"
+        f"Most of the load cases were used to develop fowtio, so we added {new_count} new load"
+        " cases afterwards, with random wind and waves on known floaters. In the new load cases"
+        f" alone, the share from a deck is {accuracy.deck_shares(new_errors)}. This is not quite an"
+        " independent test, because we first corrected one fault that they revealed, in the peak"
+        " load of a parked blade."
     )
     return (
         f"{markdown(accuracy.pooled_table(errors))}\n\n{remarks}",
