@@ -54,15 +54,25 @@ def test_the_governing_severe_sea_is_named(oc4_folder, tmp_path, rows, governing
     assert [alert.states for alert in alerts if alert.code == OMITTED_PHYSICS] == [(governing,)]
 
 
+@pytest.fixture
+def run_seas(oc4_folder, tmp_path):
+    """A function that analyses OC4 in load cases, given as rows of a study."""
+
+    def run(rows):
+        (tmp_path / "study.fowt").write_text(
+            f'--- FOWTIO STUDY FILE ---\nSeas\n"{oc4_folder}/input/oc4.fst" Deck\n'
+            f"--- LOAD CASES ---\nName Spectrum Hs Tp Current\n{rows}"
+        )
+        return fowtio.run_study(tmp_path / "study.fowt")
+
+    return run
+
+
 @pytest.mark.extended
-def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(oc4_folder, tmp_path):
+def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(run_seas):
     """The current has the largest quasi-static tension, and the flood has no valid result."""
-    (tmp_path / "study.fowt").write_text(
-        f'--- FOWTIO STUDY FILE ---\nSeas\n"{oc4_folder}/input/oc4.fst" Deck\n'
-        "--- LOAD CASES ---\nName Spectrum Hs Tp Current\n"
-        "storm jonswap 10 14 0\ncurrent jonswap 1 8 1.4\nflood jonswap 60 17 0\n"
-    )
-    *_, tension = run_document(fowtio.run_study(tmp_path / "study.fowt")).cover.cards
+    results = run_seas("storm jonswap 10 14 0\ncurrent jonswap 1 8 1.4\nflood jonswap 60 17 0\n")
+    *_, tension = run_document(results).cover.cards
     assert tension.note.split("; ") == [
         "line 2, current",
         "may be higher in storm, see the warning",
@@ -71,13 +81,8 @@ def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(oc4_folder, 
 
 
 @pytest.mark.extended
-def test_the_cards_name_the_current_and_the_warnings_that_concern_them(oc4_folder, tmp_path):
-    (tmp_path / "study.fowt").write_text(
-        f'--- FOWTIO STUDY FILE ---\nSeas\n"{oc4_folder}/input/oc4.fst" Deck\n'
-        "--- LOAD CASES ---\nName Spectrum Hs Tp Current\n"
-        "stream jonswap 3 9 0.5\ncalm jonswap 1 9 0\n"
-    )
-    results = fowtio.run_study(tmp_path / "study.fowt")
+def test_the_cards_name_the_current_and_the_warnings_that_concern_them(run_seas):
+    results = run_seas("stream jonswap 3 9 0.5\ncalm jonswap 1 9 0\n")
 
     def notes(**fields):
         alert = Alert(severity=WARNING, code="planted", message="", **fields)
