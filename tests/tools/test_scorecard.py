@@ -233,7 +233,10 @@ def test_a_peak_is_the_larger_extreme_of_a_design_channel():
     columns = ["maximum_fowtio", "minimum_fowtio", "maximum_error", "minimum_error"]
     rows = [[5, -1, 2, 40], [9, 3, 12, 0], [1, -4, 0, 20], [2, -1, -50, 0]]
     text = peak_score(pd.DataFrame(2 * rows, channels, columns))
-    assert text == "Of 3 peaks of design channels, 1 are within 10 %, 1 are lower and 1 are higher."
+    assert (
+        text
+        == "Of 3 peaks of design channels, 1 are within 10 %, 1 are too low and 1 are too high."
+    )
 
 
 @pytest.mark.parametrize(
