@@ -214,6 +214,24 @@ def test_the_alert_of_an_idling_rotor_at_rest_agrees_with_openfast(floater):
     assert ("idling_at_rest" in codes) == bool(revolutions.min() < 1 / 3)
 
 
+def test_the_alert_of_an_idling_rotor_at_rest_names_the_thrust():
+    """Where the rotor stops matters: two azimuths differ by more than the averaged thrust."""
+    study = load(FOLDER / "semi_5mw" / "study.fowt")
+    model, storm = fowtio.build(study), named_case(study.cases, "storm")
+    idling = fowtio.analyse(model, [storm])
+    (alert,) = [alert for alert in idling.alerts if alert.code == "idling_at_rest"]
+    assert "RtAeroFxh" in alert.channels
+
+    def locked_at(azimuth):
+        parked = replace(storm.parked, idling=False, azimuth=np.radians(azimuth))
+        return fowtio.analyse(model, [replace(storm, parked=parked)])
+
+    def mean_thrust(results):
+        return results[0].statistics.select(["RtAeroFxh"]).mean.item()
+
+    assert mean_thrust(locked_at(30)) - mean_thrust(locked_at(90)) > mean_thrust(idling) > 0
+
+
 @pytest.mark.parametrize(("name", "expected"), [("low", True), ("high", False)])
 def test_the_turbulent_wake_state_is_reported_at_low_wind_speed(name, expected):
     assert ("turbulent_wake" in alert_codes("semi_22mw", name)[0]) == expected

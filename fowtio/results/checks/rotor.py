@@ -239,11 +239,11 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if point.system.linear_turbine.may_stop:
         yield Finding(
             "may_stop",
-            "The rotor speed, the loads of a single blade and the platform's yaw are uncertain"
-            f" {point.conditions}. The idling rotor can come to rest at one azimuth, where its"
-            " torque changes sign, but the results are averaged over all azimuths.",
+            "The rotor speed, the thrust, the loads of a single blade and the platform's yaw are"
+            f" uncertain {point.conditions}. The idling rotor can come to rest at one azimuth,"
+            " where its torque changes sign, but the results are averaged over all azimuths.",
             size=point.wind_speed,
-            channels=("RotSpeed", "RootMxb1", "RootMyb1", "PtfmYaw"),
+            channels=("RotSpeed", "RtAeroFxh", "RootMxb1", "RootMyb1", "PtfmYaw"),
         )
 
 

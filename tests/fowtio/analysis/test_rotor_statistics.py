@@ -185,19 +185,21 @@ def test_the_stored_hours_are_still_those_of_simulate(name):
     strict=True,
     raises=AssertionError,
     reason="the spectra lack the stall-induced vibration of the blades, and the yaw that the"
-    " varying rotor speed causes; see docs/reference/limits.md",
+    " varying rotor speed causes; the mean thrust is an average over a revolution, although the"
+    " rotor can come to rest; see docs/reference/limits.md",
 )
 def test_histories_in_a_storm_have_the_statistics():
     """The line tensions and the motions other than yaw must agree."""
     storm = analysed("storm")
     missed = missed_statistics(storm, stored_hours("storm"))
-    # docs/reference/limits.md allows a quarter for the small mean thrust of a feathered rotor.
-    thrust = missed.pop(("mean", "RtAeroFxh"), None)
+    # The mean thrust is a quarter too low (docs/reference/limits.md), and must not get worse.
+    others = dict(missed)
+    thrust = others.pop(("mean", "RtAeroFxh"), None)
     if thrust and abs(thrust.in_percent) > 25:
         pytest.fail(f"the mean thrust misses: {thrust}")
     of_floater = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "T[", "T_a[")
     inexact = {name for name in storm.statistics.names if not name.startswith(of_floater)}
-    fail_beyond_limits(missed, inexact)
+    fail_beyond_limits(others, inexact)
     assert not missed, pformat(missed)
 
 
