@@ -29,6 +29,7 @@ from tests.support.simulated_hours import (
 pytestmark = pytest.mark.extended
 
 RATED_TORQUE = 43093.55  # N m, NREL/TP-500-38060, section 7.2
+MEAN_THRUST = ("mean", "RtAeroFxh")
 
 
 @pytest.fixture(scope="module")
@@ -185,22 +186,31 @@ def test_the_stored_hours_are_still_those_of_simulate(name):
     strict=True,
     raises=AssertionError,
     reason="the spectra lack the stall-induced vibration of the blades, and the yaw that the"
-    " varying rotor speed causes; the mean thrust is an average over a revolution, although the"
-    " rotor can come to rest; see docs/reference/limits.md",
+    " varying rotor speed causes; see docs/reference/limits.md",
 )
 def test_histories_in_a_storm_have_the_statistics():
     """The line tensions and the motions other than yaw must agree."""
     storm = analysed("storm")
     missed = missed_statistics(storm, stored_hours("storm"))
-    # The mean thrust is a quarter too low (docs/reference/limits.md), and must not get worse.
-    others = dict(missed)
-    thrust = others.pop(("mean", "RtAeroFxh"), None)
-    if thrust and abs(thrust.in_percent) > 25:
-        pytest.fail(f"the mean thrust misses: {thrust}")
+    missed.pop(MEAN_THRUST, None)  # the next test judges it, by the same limit
     of_floater = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "T[", "T_a[")
     inexact = {name for name in storm.statistics.names if not name.startswith(of_floater)}
-    fail_beyond_limits(others, inexact)
+    fail_beyond_limits(missed, inexact)
     assert not missed, pformat(missed)
+
+
+@pytest.mark.slow
+@pytest.mark.xfail(
+    strict=True,
+    raises=AssertionError,
+    reason="the mean thrust is a quarter too low, because it omits that the idling rotor yields to"
+    " the gusts; see docs/reference/limits.md",
+)
+def test_the_mean_thrust_of_an_idling_rotor_is_within_a_tenth_of_its_standard_deviation():
+    miss = missed_statistics(analysed("storm"), stored_hours("storm")).get(MEAN_THRUST)
+    if miss and abs(miss.in_percent) > 25:
+        pytest.fail(f"the mean thrust misses by more than the manual states: {miss}")
+    assert miss is None or abs(miss.in_std) <= 0.1, miss
 
 
 @pytest.mark.slow
