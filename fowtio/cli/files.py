@@ -130,6 +130,9 @@ def init(
     The study is that of your own deck (--deck), of single files without a deck (--files), of the
     OC4 semisubmersible, or of another reference platform (--study).
 
+    With --files, the command builds the model and compares it with the .lin files. Exit status 3:
+    the study is written, but a difference remains.
+
     From the members or the dimensions of a hull (--hull), the command determines ballast, mooring,
     hydrodynamic coefficients and cost, tunes the controller, and writes the study with an OpenFAST
     deck. The tuning takes several minutes, and shows the time that is left.
@@ -137,6 +140,7 @@ def init(
     from fowtio.design.floater.examples import start_study
     from fowtio.design.floater.from_hull import new_study
     from fowtio.design.floater.report import new_document, write_examples
+    from fowtio.results.report.agreement import Agreement, comparison_blocks, study_agreement
     from fowtio.study.from_deck import write_deck_study
     from fowtio.study.from_files import is_complete, write_files_study
 
@@ -176,14 +180,20 @@ def init(
         study_file, notes = write_files_study(files, folder, record_values)
     else:
         study_file, notes = start_study(folder, study)
+    agreement = Agreement((), ())
+    if files is not None and is_complete(study_file):
+        agreement = study_agreement(study_file)
     texts = [note for note in notes if isinstance(note, str)]
-    lines = [*(f"note: {text}" for text in texts), str(study_file)]
-    first_step = "" if is_complete(study_file) else "replace every UNKNOWN in it, then    "
-    lines.append(f"next: {first_step}fowtio check {study_file}    fowtio run {study_file}")
+    first_step = "" if agreement.holds else "correct what the alerts name, then    "
+    if not is_complete(study_file):
+        first_step = "replace every UNKNOWN in it, then    "
+    steps = f"{study_file}\nnext: {first_step}fowtio check {study_file}    fowtio run {study_file}"
+    remarks = [Verbatim("\n".join(f"note: {text}" for text in texts))] if texts else []
     return Document(
-        alerts=[note for note in notes if isinstance(note, Alert)],
-        summary=[Verbatim("\n".join(lines))],
-        data={"study": study_file, "notes": texts},
+        alerts=[*agreement.alerts, *(note for note in notes if isinstance(note, Alert))],
+        summary=[*remarks, *comparison_blocks(agreement.comparisons), Verbatim(steps)],
+        data={"study": study_file, "notes": texts, "comparisons": agreement.comparisons},
+        passed=agreement.holds,
     )
 
 

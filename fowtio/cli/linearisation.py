@@ -72,9 +72,9 @@ def linearise(
 ) -> Document:
     """Trim and linearise a deck with OpenFAST.
 
-    Writes the .lin files of each wind speed, a study that uses them, and a report of all changes to
-    the deck. Completed wind speeds are kept when the command is repeated. Exit status 3: a trim
-    did not converge.
+    Writes the .lin files of each wind speed, a study that uses them, a report of all changes to
+    the deck, and a copy of its inputs for init --files. Completed wind speeds are kept when the
+    command is repeated. Exit status 3: a trim did not converge.
     """
     from fowtio.openfast.linearisation.linearise import linearise
     from fowtio.openfast.linearisation.report import linearise_document

@@ -21,9 +21,11 @@ from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.evidence import buoyancy_force
 from model.mooring.system import mooring_state
+from model.turbine.linearisation.equivalent import TurbineGeometry, by_symmetry
 from model.turbine.linearisation.turbine import mechanical_dofs
 
 OF_MASS_MATRIX = "the mass matrix"
+_ABYSS = 2e4  # m; an anchor that a file puts on the seabed of its deck then lies below all others
 _SAME_DEPTH = 0.1  # relative; panels change the wavenumber by 2 %, and so the depth by 4 %
 
 
@@ -44,19 +46,19 @@ def platform_of_linearisations(
     """
     for files in sorted(linearisations, key=lambda files: files.entry.wind_speed):
         inputs = files.inputs
-        base_height = inputs.geometry().get("base_height") if inputs.complete else None
-        if base_height is None or files.mass is None:
+        geometry = inputs.geometry()
+        if "tip_radius" not in geometry or files.mass is None:
             continue
-        turbine = inputs.mass_above(base_height)
-        # A turbine has nearly the same inertia in roll as in pitch, and little in yaw.
-        turbine[3, 3] = np.nan_to_num(turbine[3, 3], nan=turbine[4, 4])
+        structure = TurbineGeometry(**geometry).structure(hydro.gravity)
+        turbine = inputs.mass_above(structure.tower.base_height)
         if np.isnan(turbine[[0, 4], [0, 4]]).any():
             continue
+        turbine = by_symmetry(np.nan_to_num(turbine), np.isfinite(np.diag(turbine)), structure)
         added = inputs.added_mass
         if added is None:
             added = infinite_added_mass(hydro) * files.links("HydroDyn")
         turn = platform_rotation(PLATFORM_DOFS, inputs.axes)
-        matrix = turn.T @ (files.mass[:6, :6] - added) @ turn - np.nan_to_num(turbine)
+        matrix = turn.T @ (files.mass[:6, :6] - added) @ turn - turbine
         mass = matrix[0, 0]
         # The rest is a solid only if it has the same mass in all directions.
         if mass > turbine[0, 0] and np.ptp(np.diag(matrix)[:3]) < 0.005 * mass:
@@ -85,6 +87,22 @@ def _carried_mass(files: LinFiles, added: np.ndarray, gravity: float) -> float:
     acceleration = record.state_derivative[mechanical_dofs(record)[2]]
     inertia_force = files.masses[0][heave] @ acceleration - added[heave] @ acceleration[:6]
     return (record.input_point[column] - inertia_force) / gravity
+
+
+def depth_of_moorings(path: Path) -> Sourced | None:
+    """Return the water depth [m] in a mooring file, or of its deepest anchor.
+
+    It is None if the file leaves the height of its anchors to the deck, or cannot be used.
+    """
+    kind = mooring_format(path)
+    try:
+        lines = MOORINGS[kind](kind.read(path), depth=_ABYSS, density=1025.0, gravity=9.81)
+    except FormatError:
+        return None
+    if lines.depth != _ABYSS:
+        return Sourced(lines.depth, path.name)
+    deepest = -lines.position[np.array(lines.point_kind) == "fixed", 2].min(initial=0.0)
+    return Sourced(float(deepest), f"the anchors in {path.name}") if 0 < deepest < _ABYSS else None
 
 
 def balanced_depth(model: Model, mooring: Path) -> float | None:

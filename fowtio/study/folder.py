@@ -34,6 +34,7 @@ from fowtio.formats.text import is_number, number, read_lines
 from model.hydro.strip.drag import drag_members
 from model.values import fingerprint
 
+LINEARISED_STUDY, DECK_INPUTS = "linearised.fowt", "deck_inputs"  # which `linearise` writes
 _IN_PRIMARY = {  # by input of a study: the switch and the file of that module in a primary file
     "HydroDynFile": ("CompHydro", "HydroFile"),
     "SeaStFile": ("CompSeaSt", "SeaStFile"),
@@ -70,6 +71,16 @@ def paths_below(location: Path, pattern: str) -> list[Path]:
 def is_old_copy(path: Path, location: Path) -> bool:
     """Return whether the name of a file, or of its subfolder of `location`, marks it as old."""
     return path.is_relative_to(location) and bool(_OLD_COPY.search(str(path.relative_to(location))))
+
+
+def is_of_trim(path: Path) -> bool:
+    """Return whether a file belongs to a changed deck that `linearise` has written or run.
+
+    Its folder then also holds the inputs of the unchanged deck, which are the better source.
+    """
+    results = path.parent.parent
+    has_inputs = (results / LINEARISED_STUDY).is_file() and (results / DECK_INPUTS).is_dir()
+    return has_inputs and bool(re.fullmatch(r"U\d+(p\d+)?|deck", path.parent.name))
 
 
 def choice_warning(message: str, remedy: str) -> Alert:
@@ -111,7 +122,7 @@ class InputFolder:
         self.formats: dict[Path, Format] = {}
         self._linearisations = paths_below(location, "*.lin")
         for path in paths_below(location, "*"):
-            if path.suffix != ".lin" and not is_by_product(path):
+            if path.suffix != ".lin" and not (is_by_product(path) or is_of_trim(path)):
                 try:
                     self.formats[path] = recognise(path)
                 except FormatError as error:  # most folders have scripts and documents too

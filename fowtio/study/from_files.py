@@ -35,8 +35,8 @@ from fowtio.formats.hydro.wamit import WAMIT_EXCITATION, WAMIT_RADIATION
 from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
 from fowtio.formats.mooring.fast7 import FAST7_PLATFORM
 from fowtio.formats.mooring.feamooring import FEAMOORING
-from fowtio.formats.mooring.map import MAP, anchor_depth
-from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
+from fowtio.formats.mooring.map import MAP
+from fowtio.formats.mooring.moordyn import MOORDYN
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.fast7 import read_records
@@ -58,6 +58,7 @@ from fowtio.study.estimates import (
     OF_MASS_MATRIX,
     Sourced,
     balanced_depth,
+    depth_of_moorings,
     platform_of_linearisations,
 )
 from fowtio.study.folder import InputFolder, choice_warning, displaces_water, require_one_floater
@@ -133,6 +134,7 @@ class _Draft:
             title=f"Floating turbine from the folder {self.folder.location.resolve().name}",
             hydro=self.files.get("hydro"),
             hydro_options=given(volume=values.get("hydro_volume")),
+            hydro_stiffness=values.get("hydro_stiffness", Study.hydro_stiffness),
             parts=Parts(**parts),
             linearisations=self.entries,
         )
@@ -468,6 +470,12 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
     folder, modules = draft.folder, study_modules(draft.study)
     if not modules.has_drag:
         yield "the platform has no drag yet; give table DRAG MEMBERS or AddBQuad"
+    in_wind = any(entry.wind_speed for entry in draft.entries)
+    if in_wind and draft.files["elastodyn"] and not draft.files.get("aerodyn"):
+        yield (
+            "the rotor is generic, for lack of AeroDyn's file; in wind, yaw and the tower's torsion"
+            " can then be 30 % off, and other results 10 %"
+        )
     if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
         yield (
             f"{controllers[0]} is not used, because a closed loop needs ElastoDyn's file or"
@@ -514,8 +522,10 @@ def _add_values(draft: _Draft) -> None:
             if applies and not is_in_sea and (value := primary.number(name, 0.0)) > 0:
                 draft.values[key] = Sourced(value, f"{name} in {primary.path.name}")
     mooring = draft.files["mooring"]
-    if "WtrDpth" in draft.missing() and mooring and (depth := _stated_depth(mooring)):
-        draft.values["depth"] = Sourced(depth, mooring.name)
+    if "WtrDpth" in draft.missing() and mooring and (depth := depth_of_moorings(mooring)):
+        draft.values["depth"] = depth
+
+    _add_values_of_listing(draft)
 
     if "PtfmMass" in draft.missing() and (platform := _platform(draft)):
         for name in ("mass", "centre", "inertia"):
@@ -529,15 +539,18 @@ def _add_values(draft: _Draft) -> None:
     folder.notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
 
 
-def _stated_depth(mooring: Path) -> float | None:
-    """Return the depth [m] in a mooring file, or of its anchors; None if its deck gives that."""
-    kind = mooring_format(mooring)
-    with suppress(FormatError):
-        if kind is MOORDYN:
-            return moordyn_mooring(MOORDYN.read(mooring)).depth
-        if kind is MAP:
-            return anchor_depth(MAP.read(mooring))
-    return None
+def _add_values_of_listing(draft: _Draft) -> None:
+    """Add volume and depth from another output of the run of WAMIT's tables, such as .out."""
+    if (stem := draft.files.get("hydro")) is None:
+        return
+    listings = [path for path in draft.folder.paths(*HYDRO_FORMATS) if path.with_suffix("") == stem]
+    for path in listings:
+        with suppress(FormatError):
+            listed, missing = read_hydro(path), draft.missing()
+            if "HydroVolume" in missing and listed.volume:
+                draft.values["hydro_volume"] = Sourced((float(listed.volume),), path.name)
+            if "WtrDpth" in missing and np.isfinite(listed.depth):
+                draft.values["depth"] = Sourced(float(listed.depth), path.name)
 
 
 def _add_linearised_floater(draft: _Draft) -> None:

@@ -7,7 +7,6 @@ volume or corrects the mass.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -25,24 +24,26 @@ from fowtio.study.estimates import Sourced
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_deck import model_parts
 from fowtio.study.turbine.lin_files import LinFiles
-from fowtio.study.turbine.linearised import (
-    FLOATER_RTOL,
-    Candidates,
-    LinearisedTurbine,
-    UnexplainedSupport,
+from fowtio.study.turbine.linearised.additional import (
+    additional_damping,
+    additional_stiffness,
+    stated_stiffness,
 )
+from fowtio.study.turbine.linearised.counterpart import Counterpart
+from fowtio.study.turbine.linearised.masses import Candidates
+from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
+from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import ROUNDING
-from model.mooring.system import MooringState, MooringSystem, mooring_state
+from model.mooring.system import MooringSystem, mooring_forces
 
 _SURGE, _HEAVE = 0, 2
 _DEPTHS = np.geomspace(10.0, 4000.0, 64)  # m, among which the depth of the files is sought
-_LEAST_STIFFNESS = 0.05  # of the system's; the finite steps of a linearisation leave up to 0.03
-_LEAST_DAMPING = 0.001  # of the critical damping
+_SAME_STIFFNESS = 0.05  # in surge, of moorings with the same tensions
+_OTHER_HULL = 0.2  # of the stiffness in heave
 _MASS_ROUNDING = 2 * ROUNDING  # of a mass matrix with four digits, less the added mass
-_TENSION = re.compile(r"(?:MAP T\[|MD FAIRTEN)(\d+)", re.IGNORECASE)  # an output in N
 _DRAG_NOTE = (
     "AddBLin is taken from the .lin files; keep it when you add the hull's drag. If the linearised"
-    " hull had drag, AddBLin is slightly too large, because it includes a linear part of that drag"
+    " hull had drag, AddBLin is too large, because it includes a linear part of that drag"
 )
 
 
@@ -75,55 +76,55 @@ def _values(
 ) -> tuple[dict[str, Sourced], list[str]]:
     """Return the results of `linearised_floater` from the files `row`, or raise ValueError."""
     values: dict[str, Sourced] = {}
+    notes: list[str] = []
     modules = study_modules(study)
     if not has_volume:  # a first guess, which the balance corrects
         platform = modules.elastodyn.structure.platform.mass if modules.elastodyn else 0.0
         study = _with_volume(study, (study.parts.platform_mass or platform) / modules.density)
+    if study.hydro and not study.parts.hydrodyn:
+        # The files measure the whole stiffness, so fowtio need not judge what the file includes.
+        study = replace(study, hydro_stiffness="buoyancy")
+        values["hydro_stiffness"] = Sourced("buoyancy", f"the stiffness of {row.name}")
+    hull = _hull(study)
+    system = _system(study, files, row, hull)
 
-    depth, is_depth_known = modules.depth, np.isfinite(modules.depth)
-    if not is_depth_known:
-        of_moorings, _ = _unexplained(study, files, row, mooring=None)
-        depth, is_depth_known = _linearised_depth(study, row, of_moorings)
+    depth, is_depth_stated = modules.depth, bool(np.isfinite(modules.depth))
+    is_depth_known = is_depth_stated
+    if not is_depth_stated:
+        depth, is_depth_known = _linearised_depth(study, system, hull)
         source = f"the tensions in {row.name}, with which its stiffness in surge agrees"
         values |= {"depth": Sourced(depth, source)} if is_depth_known else {}
+        notes += [] if is_depth_known else [f"{row.name} suggests a depth of about {depth:.0f} m"]
     mooring = _mooring_at(study, depth)
-    rest, floater = _unexplained(study, files, row, mooring)
+    both = Counterpart(system, replace(hull, mooring=mooring))
 
     balance = f"the vertical balance of {row.name}"
-    excess_mass = rest.lift / floater.gravity
+    excess_mass = both.missing_lift / hull.gravity
+    is_balanced = is_depth_known and np.isfinite(excess_mass)
     if not has_volume:
-        volume = (floater.hydro.volume or 0.0) + excess_mass / floater.density
-        values |= {"hydro_volume": Sourced((round(volume, 2),), balance)} if is_depth_known else {}
-        # The volume tells whether the hydrostatic stiffness of a file includes a weight.
-        rest, _ = _unexplained(_with_volume(study, volume), files, row, mooring)
-    elif adjusts_mass and is_depth_known:
-        mass = float(np.round(floater.platform.mass - excess_mass))
-        is_rounding = abs(excess_mass) < _MASS_ROUNDING * rest.whole.mass[_SURGE, _SURGE]
+        volume = (hull.hydro.volume or 0.0) + excess_mass / hull.density
+        values |= {"hydro_volume": Sourced((round(volume, 2),), balance)} if is_balanced else {}
+        hull = _hull(_with_volume(study, volume)) if np.isfinite(volume) else hull
+        both = Counterpart(system, replace(hull, mooring=mooring))
+    elif adjusts_mass and is_balanced:
+        mass = float(np.round(hull.platform.mass - excess_mass))
+        is_rounding = abs(excess_mass) < _MASS_ROUNDING * both.of_model.mass[_SURGE, _SURGE]
         values |= {"platform_mass": Sourced(mass, balance)} if is_rounding else {}
 
-    # Another stiffness in heave means another hull or mass, such as ballast that only HydroDyn has.
-    if _relative_stiffness(rest)[_HEAVE, _HEAVE] > FLOATER_RTOL:
-        raise ValueError("the files have another stiffness in heave than the study's floater")
     if not study.parts.hydrodyn:  # which has the additional matrices
-        values |= dict(_additional_matrices(rest, row))
-    return values, [_DRAG_NOTE] if "damping" in values else []
+        values |= dict(_additional_matrices(both, is_depth_stated and both.has_same_tensions))
+    return values, notes + ([_DRAG_NOTE] if "damping" in values else [])
 
 
 def _with_volume(study: Study, volume: float) -> Study:
-    if not volume > 0:  # it is NaN if heave was locked
+    if not volume > 0:
         raise ValueError("the files do not give the displaced volume")
     return replace(study, hydro_options=study.hydro_options | {"volume": (volume,)})
 
 
-def _unexplained(
-    study: Study, files: Sequence[LinFiles], row: LinFiles, mooring: MooringSystem | None
-) -> tuple[UnexplainedSupport, Model]:
-    """Return what the files `row` have beyond the study's hull on some moorings, and that floater.
-
-    Raises ValueError unless these files contain a floater with the mass of the study's.
-    """
+def _unmoored(study: Study) -> Study:
+    """Return the study of the hull alone, in which any depth serves and AddCLin holds nothing."""
     modules = study_modules(study)
-    # The hull is built alone. Any depth serves that purpose, and AddCLin stands for the moorings.
     parts = replace(
         study.parts,
         depth=min(modules.depth, _DEPTHS[-1]),
@@ -135,16 +136,27 @@ def _unexplained(
     )
     # Without ElastoDyn's file, the linearisations must give the turbine's mass.
     entries = () if modules.elastodyn else study.linearisations
-    hull = replace(study, parts=parts, linearisations=entries, thrust_table=None)
-    floater = replace(build(hull), mooring=mooring)
+    return replace(study, parts=parts, linearisations=entries, thrust_table=None)
 
-    turbine = study_turbine(hull, study_modules(hull), files, floater.hydro)
-    candidates = Candidates(turbine, partial(model_parts, floater))
-    if (unexplained := LinearisedTurbine(row, candidates).unexplained_support) is None:
+
+def _hull(study: Study) -> Model:
+    return build(_unmoored(study))
+
+
+def _system(
+    study: Study, files: Sequence[LinFiles], row: LinFiles, hull: Model
+) -> LinearisedSystem:
+    """Return the system in the files `row`; raise ValueError unless it has the hull's mass."""
+    unmoored = _unmoored(study)
+    known = study_turbine(unmoored, study_modules(unmoored), files, hull.hydro)
+    linearised = LinearisedTurbine(row, Candidates(known, partial(model_parts, hull)))
+    if not linearised.masses.has_study_floater:
         raise ValueError(
             "the masses in the files are not those of the study's platform and turbine"
         )
-    return unexplained, floater
+    if linearised.masses.derivatives.mean_acceleration is None:
+        raise ValueError("the files lack the accelerations of their operating point")
+    return linearised_system(linearised, known)
 
 
 def _mooring_at(study: Study, depth: float) -> MooringSystem:
@@ -153,90 +165,56 @@ def _mooring_at(study: Study, depth: float) -> MooringSystem:
     return mooring
 
 
-def _linearised_depth(
-    study: Study, row: LinFiles, of_moorings: UnexplainedSupport
-) -> tuple[float, bool]:
+def _linearised_depth(study: Study, system: LinearisedSystem, hull: Model) -> tuple[float, bool]:
     """Return the water depth [m] of linearised moorings, and whether two findings agree on it.
 
     The tensions among the outputs give the depth to their digits. Without them, the stiffness in
     surge gives it well enough to separate the moorings from AddCLin. Raises ValueError if no depth
     gives these values.
     """
-    stiffness = of_moorings.excess.stiffness[_SURGE, _SURGE]
-
-    def state_at(depth: float) -> MooringState:
-        return mooring_state(_mooring_at(study, depth), of_moorings.offset)
 
     def stiffness_error(depth: float) -> float:
-        return state_at(depth).stiffness[_SURGE, _SURGE] / stiffness - 1
-
-    if not (tensions := _tension_outputs(row)):
-        return _root(stiffness_error), False
+        both = Counterpart(system, replace(hull, mooring=_mooring_at(study, depth)))
+        springs = 0.0 if (stated := stated_stiffness(both)) is None else stated[_SURGE, _SURGE]
+        excess = both.excess.stiffness[_SURGE, _SURGE] - springs
+        return -excess / both.of_files.stiffness[_SURGE, _SURGE]
 
     def tension_error(depth: float) -> float:
-        found = state_at(depth).fairlead_tension
-        return sum(found[line] - tension for line, tension in tensions.items() if line < len(found))
+        found = mooring_forces(_mooring_at(study, depth), system.offset).fairlead_tension
+        return sum(found[k] - tension for k, tension in system.tensions.items() if k < len(found))
 
-    depth = float(f"{_root(tension_error):.4g}")
-    return depth, abs(stiffness_error(depth)) < _LEAST_STIFFNESS
-
-
-def _tension_outputs(row: LinFiles) -> dict[int, float]:
-    """Return the mean fairlead tensions [N] among the outputs, by the index of their line."""
-    tensions = {}
-    for index, name in enumerate(row.records[0].output_names):
-        if match := _TENSION.match(name):
-            mean = np.mean([record.output_point[index] for record in row.records])
-            tensions[int(match[1]) - 1] = float(mean)
-    return tensions
+    if not system.tensions:
+        return _root(stiffness_error), False
+    depth = _root(tension_error)
+    # The fewest decimals that give the tensions are kept; a tendon needs millimetres.
+    noise = 2 * ROUNDING * sum(system.tensions.values())
+    depth = next((d for n in range(4) if abs(tension_error(d := round(depth, n))) < noise), depth)
+    return depth, system.lines == "MoorDyn" or abs(stiffness_error(depth)) < _SAME_STIFFNESS
 
 
 def _root(error: Callable[[float], float]) -> float:
     """Return the least depth [m] at which an error of the moorings vanishes; raise ValueError."""
-    errors = {}
-    for depth in _DEPTHS:
-        with suppress(FowtioError, ValueError):  # the lines are too short or too long for it
-            errors[depth] = error(depth)
-    for (shallow, first), (deep, second) in pairwise(errors.items()):
+
+    def errors() -> Iterator[tuple[float, float]]:
+        for depth in _DEPTHS:
+            with suppress(FowtioError, ValueError):  # the lines are too short or too long for it
+                yield depth, error(depth)
+
+    for (shallow, first), (deep, second) in pairwise(errors()):
         if first < 0 <= second:
-            return scipy.optimize.brentq(error, shallow, deep, xtol=1e-3)
+            return scipy.optimize.brentq(error, shallow, deep, xtol=1e-4)
     raise ValueError("the moorings are not the linearised ones at any depth")
 
 
-def _relative_stiffness(rest: UnexplainedSupport) -> np.ndarray:
-    """Return the magnitude (6, 6) of the unexplained stiffness over that of the whole system."""
-    return _relative(rest.excess.stiffness, np.abs(np.diag(rest.whole.stiffness)))
-
-
-def _relative(matrix: np.ndarray, diagonal: np.ndarray) -> np.ndarray:
-    """Return the magnitudes (6, 6) of a matrix over a scale (6,); zero where that is zero."""
-    scale = np.sqrt(np.outer(diagonal, diagonal))
-    return np.divide(np.abs(matrix), scale, out=np.zeros((6, 6)), where=scale > 0)
-
-
-def _additional_matrices(rest: UnexplainedSupport, row: LinFiles) -> Iterator[tuple[str, Sourced]]:
-    """Yield the keys and values of AddCLin and AddBLin, unless they are negligible."""
-    whole, excess = rest.whole, rest.excess
-    stiffness = _without_noise(excess.stiffness, _relative_stiffness(rest) > _LEAST_STIFFNESS)
+def _additional_matrices(both: Counterpart, has_same_lines: bool) -> Iterator[tuple[str, Sourced]]:
+    """Yield the keys and values of AddCLin and AddBLin unless they are zero; raise ValueError."""
+    name = both.system.name
+    stiffness = additional_stiffness(both, has_same_lines=has_same_lines)
+    # Another stiffness in heave means another hull or mass, such as ballast that only HydroDyn has.
+    if abs(stiffness[_HEAVE, _HEAVE]) > _OTHER_HULL * both.of_model.stiffness[_HEAVE, _HEAVE]:
+        raise ValueError("the files have another stiffness in heave than the study's floater")
     if stiffness.any():
-        source = f"the stiffness of {row.name}, less turbine, hydrostatics and moorings"
+        source = f"the stiffness of {name}, less turbine, hydrostatics and moorings"
         yield "stiffness", Sourced(stiffness, source)
-
-    # Only the symmetric part of a damping matrix takes energy from the motion.
-    symmetric = (excess.damping + excess.damping.T) / 2
-    critical = 2 * np.sqrt(np.abs(np.diag(whole.mass) * np.diag(whole.stiffness)))
-    is_significant = _relative(symmetric, critical) > _LEAST_DAMPING
-    is_significant[np.diag_indices(6)] &= np.diag(symmetric) > 0
-    if (damping := _without_noise(symmetric, is_significant)).any():
-        yield "damping", Sourced(damping, f"the damping of {row.name}, less the turbine's")
-
-
-def _without_noise(matrix: np.ndarray, is_significant: np.ndarray) -> np.ndarray:
-    """Return the significant terms (6, 6) with three digits.
-
-    A coupling counts only between motions that have terms of their own, because the finite
-    rotations of a linearisation leave couplings that do not exist.
-    """
-    has_own_term = np.diag(is_significant)
-    kept = matrix * is_significant * np.outer(has_own_term, has_own_term)
-    return np.array([[float(f"{value:z.3g}") for value in row] for row in kept])
+    if (damping := additional_damping(both)).any():
+        yield "damping", Sourced(damping, f"the damping of {name}, less the turbine's")

@@ -153,13 +153,6 @@ def map_mooring(
         return _repeated(points, lines, angles, depth, gravity, density)
 
 
-def anchor_depth(file: MooringFile) -> float | None:
-    """Return the depth [m] of the deepest anchor; None if the anchors lie at the deck's depth."""
-    nodes = (_node(file.path, i, row, np.nan) for i, row in file.rows["nodes"])
-    deepest = np.max([-position[2] for kind, position, *_ in nodes if kind == "fixed"], initial=0.0)
-    return float(deepest) if deepest > 0 else None  # also for NaN
-
-
 def write_map(system: MooringSystem, path: str | Path) -> Path:
     """Write a mooring system as a MAP++ input file.
 

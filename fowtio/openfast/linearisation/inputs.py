@@ -31,6 +31,7 @@ from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hydro.strip.members import ballast_slices
 from model.mooring.system import mooring_state
+from model.turbine.linearisation.finite_steps import MAP_STEP
 
 ED, AERO, INFLOW, SERVO, HYDRO, SEA = (
     f"{module}.dat" for module in ("ED", "Aero", "Inflow", "Servo", "Hydro", "SeaSt")
@@ -39,7 +40,6 @@ Values = Mapping[str, object]
 NEGLIGIBLE = 1e-6  # for inputs that OpenFAST requires to be positive
 NEVER = 1e6  # s
 _ZERO_COEFFICIENTS = FORMS.parent / "linearisation" / "turbine"
-_MAP_STEP = np.radians(0.2)  # of its finite differences, relative to the water depth
 _DRAG_COLUMN = re.compile(r"(Simpl|Dpth|Member)?(Ax)?Cd[AB]?(MG)?[12]?", re.IGNORECASE)
 _ELEMENTS_PER_HUB_HEIGHT = 30  # of strip-theory members; the cost grows as the cube of the nodes
 _REQUIRED: dict[str, Values] = {
@@ -144,7 +144,7 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
     if deck.mooring is None or run[MAIN].integer("CompMooring") != 1:  # 1 is MAP++
         return
     state = mooring_state(deck.mooring, np.zeros(6))
-    step = _MAP_STEP * deck.depth
+    step = MAP_STEP * deck.depth
     heave = 2
     # The lines go slack if one step changes their vertical force by more than that force.
     if state.stiffness[heave, heave] * step > abs(state.force[heave]):

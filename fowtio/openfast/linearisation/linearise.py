@@ -16,7 +16,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, steady_case
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.atomic import move_file, path_inside, remove_file, work_folder, write_file
+from fowtio.atomic import move_file, path_inside, remove_file, remove_files, work_folder, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.layouts import PRIMARY
@@ -25,6 +25,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import named_libraries, require_permission
 from fowtio.openfast import runs
 from fowtio.openfast.changes import DeckChange
+from fowtio.openfast.copies import copy_deck
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.input_files import MAIN, MOTIONS, Run, write_input
 from fowtio.openfast.linearisation import inputs
@@ -36,6 +37,7 @@ from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
+from fowtio.study.folder import DECK_INPUTS, LINEARISED_STUDY
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
@@ -124,7 +126,7 @@ def linearise(
     study : Study, str or Path
         A deck (.fst), or a study that names one.
     folder : str or Path
-        Receives the decks, the .lin files and the study file.
+        Receives the decks, the .lin files, the study file and a copy of the deck's inputs.
     wind_speeds : sequence of float
         At hub height [m/s]; 0 is standstill without air. By default, 0 and those of the study.
     system : {"whole", "turbine", "clamped"}
@@ -197,9 +199,18 @@ def linearise(
         or read_input(linearisations.points[0].deck, PRIMARY).integer("CompElast") != 1
     ):
         return linearisations
+    _copy_inputs(deck, source.files, folder)
     return replace(
         linearisations, study=_write_study(deck, source.load_cases, linearisations.points, folder)
     )
+
+
+def _copy_inputs(deck: Deck, of_model: Sequence[Path], folder: Path) -> None:
+    """Copy the unchanged deck beside its linearisations, whose own decks lack drag and control."""
+    target = work_folder(folder, DECK_INPUTS)
+    if not deck.path.resolve().is_relative_to(target.resolve()):
+        remove_files(target, "*")
+        copy_deck(deck, of_model, target)
 
 
 def _argument_problems(
@@ -417,7 +428,7 @@ def _write_study(
     }
     title = f"Linearisations of {deck.path.name} (fowtio linearise rewrites this file; edit a copy)"
     return write_file(
-        path_inside(folder, "linearised.fowt"), text_by_schema(STUDY_FILE, title, values)
+        path_inside(folder, LINEARISED_STUDY), text_by_schema(STUDY_FILE, title, values)
     )
 
 

@@ -47,7 +47,9 @@ def linearise_document(made: Linearisations, source: Path) -> Document:
     table = _trim_table(made.points)
     folder = made.points[0].deck.parents[1]  # a deck is FOLDER/U12/main.fst
     steps = [f"Campbell diagram: fowtio mbc {folder}"]
-    steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
+    if made.study:
+        steps.append(f"Study of the deck with these files: fowtio run {made.study}")
+        steps.append(f"Study of this folder alone: fowtio init my_study --files {folder}")
     document = Document(
         name="linearise",
         title=f"Linearisations of {source.name}",

@@ -21,6 +21,7 @@ from fowtio.results import tables
 from fowtio.results.checks import operating_point_alerts, second_order_sources
 from fowtio.results.checks.inputs import applied_coverage
 from fowtio.results.inputs import input_files, origin
+from fowtio.results.report.agreement import comparison_blocks, comparisons_of
 from fowtio.results.report.campbell import (
     campbell_drawings,
     campbell_of_points,
@@ -133,6 +134,8 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
 
     summary: list[Block] = [model_contents(operating_points), tables.conditions(operating_points)]
     summary.append(tables.mass_and_stiffness(operating_points))
+    data["comparisons"] = comparisons = comparisons_of(operating_points.model)
+    summary += comparison_blocks(comparisons)
     details: list[Block] = []
 
     # An input that occurs in several files or lines counts once.

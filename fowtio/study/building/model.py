@@ -53,6 +53,7 @@ from fowtio.study.completeness import still_water_alerts
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
+from fowtio.study.turbine.linearised.comparison import compare
 from fowtio.study.turbine.read import with_turbine
 from fowtio.study.turbine.structure import KnownTurbine
 from model.environment.sea import SeaState
@@ -236,7 +237,7 @@ def _read(study: Study) -> Model:
     # Compute the cached modal equations of an elastic hull now, so that all load cases and copies
     # of the model share them.
     _ = model.hull_loads
-    model, turbine_origin, turbine_notes = with_turbine(
+    model, turbine_origin, turbine_notes, systems = with_turbine(
         model, study, original_deck or modules, turbine, files
     )
     model, qtf_notes = _with_second_order(model, study, modules)
@@ -247,6 +248,9 @@ def _read(study: Study) -> Model:
         case_notes.append(f"no exciting forces, so the water is still: {cause}")
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
     notes = (*ballast_notes, *hydro_notes, *notes, *tower_notes)
+    # The calmest files show the floater best. Their damping may include drag that a study lacks.
+    if floaters := [system for system in systems if system.has_floater and not system.has_deck]:
+        notes += tuple(compare(floaters[0], model).alerts(of_damping=modules.has_drag))
     source = Source(
         study=study,
         deck=original_deck,
@@ -255,6 +259,7 @@ def _read(study: Study) -> Model:
         original=model,
         load_cases=cases,
         turbine_origin=turbine_origin,
+        linearised=systems,
         notes=notes,
     )
     return replace(model, source=source)

@@ -19,6 +19,7 @@ from fowtio.formats.deck.modules import Modules
 from fowtio.study.operability import why_no_operation
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.choice import TurbineOrigin
+from fowtio.study.turbine.linearised.system import LinearisedSystem
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.strip.members import Members
@@ -42,6 +43,8 @@ class Source:
         Those of the study or, if it has none, the sea and wind of the deck.
     turbine_origin : TurbineOrigin or None
         Which model the turbine is, and what the linearisation files gave it.
+    linearised : tuple of LinearisedSystem
+        What the linearisation files contain, in ascending order of wind speed.
     notes : tuple of str or Alert
         Assumptions that were made when the files were read.
     inputs : tuple of Entry
@@ -57,6 +60,7 @@ class Source:
     original: Model
     load_cases: tuple[LoadCase, ...]
     turbine_origin: TurbineOrigin | None = None
+    linearised: tuple[LinearisedSystem, ...] = ()
     notes: tuple[str | Alert, ...] = ()
     inputs: tuple[Entry, ...] = ()
     files: tuple[Path, ...] = ()
@@ -131,6 +135,7 @@ class FarmSource:
 
     study: Study
     load_cases: tuple[LoadCase, ...]
+    linearised: tuple[LinearisedSystem, ...] = ()
     notes: tuple[str | Alert, ...] = ()
     inputs: tuple[Entry, ...] = ()
 

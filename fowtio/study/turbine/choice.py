@@ -122,7 +122,9 @@ def _obstacle(
         return "the blade model needs ElastoDyn's file (EDFile)"
     if study.options.wind_inputs == "blades":
         return "WindInputs blades takes the wind loads from the matrices"
-    if model.aerodynamics is None and not has_table and not any(r.gives_rotor_loads for r in files):
+    is_parked = bool(files) and not (in_wind or has_control)  # which needs only the structure
+    has_rotor = model.aerodynamics or has_table or any(row.gives_rotor_loads for row in files)
+    if not (has_rotor or is_parked):
         return (
             "the blade model needs AeroDyn's file (AeroFile), a rotor table, or linearisations of"
             " the turning rotor in wind with surge and pitch free"

@@ -24,6 +24,7 @@ from model.dynamics.force import ConstantMatrices
 from model.hydro.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
 from model.hydro.drag.linearisation import QuadraticDamping
 from model.hydro.strip.drag import drag_members
+from model.turbine.linearisation.finite_steps import ROTATION_STEP
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import SecondOrder, fixed_frame, second_order
 from model.turbine.structure.contributions import (
@@ -38,7 +39,6 @@ from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 from model.values import differences
 
 PITCH_TOLERANCE = 0.5  # deg
-ROTATION_STEP = np.radians(2.0)  # HydroDyn's perturbation of the rotational velocities
 
 
 def deck_alerts(files: LinFiles, deck: Deck) -> Iterator[Alert]:
@@ -174,7 +174,7 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
         parts.append(additional_contribution(*springs, name))
         if lin_deck.has_drag:
             drag = drag_members(hydrodyn.members, lin_deck.density)
-            parts.append(_drag_of_finite_steps(drag, hydrodyn, lin_deck.depth, name))
+            parts.append(drag_of_finite_steps(drag, hydrodyn, lin_deck.depth, name))
         # A file without NPropSetsCyl is older than OpenFAST 4.1.
         if hydrodyn.fillings and not hydrodyn.input.has("NPropSetsCyl"):
             parts.append(_early_ballast(lin_deck, hydrodyn))
@@ -193,13 +193,18 @@ def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices
         platform_contribution(model.platform, model.gravity, source),
         hydrostatic_contribution(model.hydro, source),
         added_mass_contribution(model.hydro, source),
-        _drag_of_finite_steps(model.drag, model, model.depth, source),
+        drag_of_finite_steps(model.drag, model, model.depth, source),
         *([model.additional] if model.additional else []),
         *([mooring_contribution(model.mooring, offset, source)] if model.mooring else []),
     )
 
 
-def _drag_of_finite_steps(
+def velocity_step(depth: float) -> float:
+    """Return HydroDyn's step of the translational velocities [m/s] in a water depth [m]."""
+    return np.radians(0.02) * (max(depth, 1.0) if np.isfinite(depth) else 1.0)
+
+
+def drag_of_finite_steps(
     members: DragMembers, floater: HydroDyn | Model, depth: float, source: str
 ) -> ConstantMatrices:
     """Return the linear damping that HydroDyn's linearisation makes of drag in still water.
@@ -207,8 +212,7 @@ def _drag_of_finite_steps(
     A quadratic drag c |v| v has no slope at rest. HydroDyn, however, takes a central difference
     with the finite step Δv, which gives the linear damping c Δv.
     """
-    # HydroDyn's step of the translational velocities [m/s] is proportional to the depth.
-    step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
+    step = velocity_step(depth)
     quadratic = QuadraticDamping(floater.quadratic_damping, floater.quadratic_motion)
     steps_of_body = np.repeat([step, ROTATION_STEP], 3)  # three translations, three rotations
     damping = quadratic.linear(np.resize(steps_of_body, len(quadratic.matrix)))  # for each body

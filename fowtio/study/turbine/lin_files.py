@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from math import isclose
@@ -35,6 +36,7 @@ WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have 
 SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
 IDLING = 0.1  # rad/s
 _AT_REST = 0.01  # rad/s
+_TENSION = re.compile(r"(?:MAP T\[|MD FAIRTEN)(\d+)", re.IGNORECASE)  # an output in N
 _FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn"}  # by the prefix of their states
 
 
@@ -116,6 +118,11 @@ class LinFiles:
         return 0.15 * 10.0**-decimals
 
     @property
+    def has_few_digits(self) -> bool:
+        """Whether the matrices have four digits, as by default, or fewer."""
+        return self.rounding >= 1e-4
+
+    @property
     def lacks_wind_loads(self) -> bool:
         """Whether they are in wind with surge or pitch locked, whose equations hold these loads."""
         return self.entry.wind_speed > 0 and not {"surge", "pitch"} <= set(self.inputs.dofs)
@@ -143,6 +150,21 @@ class LinFiles:
         index = output_index(record, "Bld?Pitch1|PtchPMzc1")
         return default if index is None else float(np.radians(record.output_point[index]))
 
+    @cached_property
+    def platform_outputs(self) -> np.ndarray:
+        """The six platform motions among the outputs [m, rad]; NaN for the others."""
+        record = self.records[0]
+        indices = (output_index(record, f"Ptfm{dof.title()}") for dof in PLATFORM_DOFS)
+        values = [np.nan if k is None else record.output_point[k] for k in indices]
+        return np.append(values[:3], np.radians(values[3:]))
+
+    @cached_property
+    def tensions(self) -> dict[int, float]:
+        """The mean fairlead tensions [N] among the outputs, by the index of their line."""
+        means = np.mean([record.output_point for record in self.records], axis=0)
+        matches = map(_TENSION.match, self.records[0].output_names)
+        return {int(m[1]) - 1: float(mean) for m, mean in zip(matches, means, strict=True) if m}
+
     @property
     def shear(self) -> float:
         """The exponent of the wind shear, zero if it is not among the inputs."""
@@ -168,6 +190,11 @@ class LinFiles:
     def links(self, *modules: str) -> bool:
         """Return whether the header names one of these OpenFAST modules."""
         return any(name.startswith(modules) for name in self.records[0].modules)
+
+    @property
+    def has_dampers(self) -> bool:
+        """Whether they have the states of ServoDyn's tuned mass dampers."""
+        return any(name.startswith("SrvD") for name in self.records[0].state_names)
 
     @property
     def has_mooring_module(self) -> bool:

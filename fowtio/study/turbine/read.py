@@ -47,7 +47,10 @@ from fowtio.study.turbine.lin_deck import (
     with_study_structure,
 )
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside, substructure_notes
-from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.study.turbine.linearised.masses import Candidates
+from fowtio.study.turbine.linearised.rotor import aerodynamic_loads, free_rotor
+from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
+from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
 from model.turbine.aero.performance import RotorTable, spinning_inertia
 from model.turbine.control.controller import RotorController
@@ -62,11 +65,15 @@ INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
 
 
 class StudyTurbine(NamedTuple):
-    """A model with the turbine of its study, where that turbine comes from, and notes on it."""
+    """A model with the turbine of its study, where that turbine comes from, and notes on it.
+
+    `systems` has all that was linearised, at each wind speed whose files give a turbine.
+    """
 
     model: Model
     origin: TurbineOrigin
     notes: list[str | Alert]
+    systems: tuple[LinearisedSystem, ...]
 
 
 class _Linearised(NamedTuple):
@@ -77,6 +84,7 @@ class _Linearised(NamedTuple):
     loads: dict[LinFiles, LinearisedLoads]  # of the turning rotor, for a generic one
     load_alerts: list[Alert]  # the doubts about these loads
     problems: dict[LinFiles, str]  # why the other files give no turbine
+    systems: list[LinearisedSystem]
 
 
 class _Control(NamedTuple):
@@ -107,7 +115,7 @@ def with_turbine(
     by_blades = not reason
 
     # Even if the blade model replaces the matrices, the files give parts of the turbine.
-    replaced = [row for row in files if by_blades and row.entry.wind_speed > 0]
+    replaced = [row for row in files if _is_replaced(row, by_blades)]
     linearised = _linearised(model, study, deck, known, files, control.closed_loop, replaced)
     assembly = _Assembly(study, modules, files, control, linearised, by_blades, notes)
     model = assembly.with_linearised_parts(model)
@@ -119,7 +127,7 @@ def with_turbine(
     model = replace(model, dofs=dofs)
     model = assembly.with_turbine_models(model)
     origin = turbine_origin(model, study, reason, assembly.contributions)
-    return StudyTurbine(model, origin, assembly.notes)
+    return StudyTurbine(model, origin, assembly.notes, tuple(linearised.systems))
 
 
 @dataclass(eq=False)
@@ -191,7 +199,7 @@ class _Assembly:
 
         # The blade model can do without a faulty linearisation, unless it has no other source.
         lacks_pitch = self.control.controller is None and np.isnan([*self.pitches.values()]).any()
-        if self.by_blades and (model.aerodynamics is None or lacks_pitch):
+        if self.by_blades and self.pitches and (model.aerodynamics is None or lacks_pitch):
             _raise_problems(self.study, self.linearised.problems)
 
         model = with_tower_drag(model, self.study, self._deck)
@@ -228,13 +236,15 @@ class _Assembly:
     def _used_matrices(self, model: Model) -> dict[LinFiles, TurbinePoint]:
         """Return the linearised turbines that the analysis uses.
 
-        Beside the blade model, these are the ones in calm air that lack none of its modes.
+        The blade model has no turning rotor in calm air, so it leaves that case to any files that
+        lack none of its modes.
         """
         points = self.linearised.points
         used = {
             row: point
             for row, point in points.items()
-            if not self.by_blades or (row.entry.wind_speed == 0 and has_modes(point, model))
+            if not _is_replaced(row, self.by_blades)
+            and (not self.by_blades or has_modes(point, model))
         }
         if used:
             speeds = ", ".join(f"{row.entry.wind_speed:g}" for row in used)
@@ -243,10 +253,7 @@ class _Assembly:
         # The notes of the others would be lost, but only their alerts concern the blade model.
         for row in (row for row in points if row not in used):
             self.notes += [note for note in points[row].notes if isinstance(note, Alert)]
-        self.notes += [
-            f"the blade model is neither fitted to {row.name} nor checked against it: {problem}"
-            for row, problem in self.linearised.problems.items()
-        ]
+        self.notes += [_unusable(row, problem) for row, problem in self.linearised.problems.items()]
         return used
 
     def _with_controlled_turbine(
@@ -284,6 +291,20 @@ class _Assembly:
             self.notes.append(f"the rotor performance table of the controller is {source}")
         self.notes += _inertia_alerts(model, self.linearised.rotors)
         return replace(model, turbines=(turbine,), controller=controller)
+
+
+def _unusable(files: LinFiles, problem: str) -> str | Alert:
+    """Return a note on files that give no turbine; in calm air, they contradict the study."""
+    text = f"the blade model is neither fitted to {files.name} nor checked against it: {problem}"
+    if files.entry.wind_speed > 0:
+        return text
+    text = f"The .lin files may describe another turbine than the results, so {text}."
+    return files.warning("other_turbine", text, "")
+
+
+def _is_replaced(files: LinFiles, by_blades: bool) -> bool:
+    """Return whether the blade model takes the place of the matrices of some files."""
+    return by_blades and (files.entry.wind_speed > 0 or not files.is_turning)
 
 
 def _is_generic(model: Model) -> bool:
@@ -398,7 +419,7 @@ def _linearised(
     # Files without a deck of their own are compared with the study's turbine and floater.
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
-    found = _Linearised(points={}, rotors=[], loads={}, load_alerts=[], problems={})
+    found = _Linearised(points={}, rotors=[], loads={}, load_alerts=[], problems={}, systems=[])
     for lin_files in files:
         candidates, notes = _candidates(lin_files, deck, of_study)
         is_replaced = lin_files in replaced
@@ -407,13 +428,14 @@ def _linearised(
             point = turbine.point
             if closed_loop and lin_files.entry.wind_speed > 0:
                 with suppress(ValueError) if is_replaced else nullcontext():
-                    found.rotors.append(turbine.rotor)
+                    found.rotors.append(free_rotor(turbine))
         except ValueError as error:
             found.problems[lin_files] = str(error)
             continue
+        found.systems.append(linearised_system(turbine, known))
         if lin_files.gives_rotor_loads:
-            found.loads[lin_files] = turbine.aerodynamic_loads
-            found.load_alerts.extend(turbine.load_alerts)
+            found.loads[lin_files] = aerodynamic_loads(turbine)
+            found.load_alerts.extend(turbine.loads.alerts)
         notes += tower_alerts(lin_files, point.matrices, candidates.turbine, is_replaced)
         # If the study's tower or top masses differ from the linearised ones, they replace them.
         matrices, changed = with_study_structure(

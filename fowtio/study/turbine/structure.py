@@ -21,6 +21,7 @@ from model.dynamics.rigid_body import RigidBody
 from model.reuse import cached_property
 from model.turbine.linearisation.equivalent import (
     MASSLESS,
+    YAW_INERTIA_RTOL,
     TurbineGeometry,
     by_symmetry,
     with_equivalent_masses,
@@ -40,6 +41,7 @@ ANOTHER_PLATFORM = 0.1  # four digits of a whole spar leave up to 0.09
 TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
 ROUNDING = 5e-4  # of a number with four digits
 _FORE_AFT = np.ix_([0, 4], [0, 4])
+_YAW = 5
 _STEP = 1e-4  # m, for derivatives
 CONTENTS = {
     "turbine": "the turbine alone",
@@ -116,13 +118,25 @@ class KnownTurbine:
         pitch = files.blade_pitch(np.nan)
         if np.isnan(pitch):
             pitch = self._blade_pitch(files)
-        masses = [self._record_mass(record, pitch + more_pitch) for record in files.records]
+        masses = [self._record_mass(files, record, pitch + more_pitch) for record in files.records]
         return mean_mass(files.records, masses, self.structure.rotor.blades)
 
-    def _record_mass(self, record: Linearisation, pitch: float) -> np.ndarray:
+    def locked_offset(self, files: LinFiles) -> np.ndarray:
+        """Return the values (6,) of the platform motions that are locked in some files [m, rad].
+
+        They are outputs of the files, or else the values of ElastoDyn's input.
+        """
+        if self.elastodyn is None:  # its masses were identified from the files as they stand
+            return np.zeros(6)
+        outputs = files.platform_outputs
+        offset = np.where(np.isnan(outputs), self.elastodyn.locked_offset, outputs)
+        return offset * ~np.isin(PLATFORM_DOFS, files.inputs.dofs)
+
+    def _record_mass(self, files: LinFiles, record: Linearisation, pitch: float) -> np.ndarray:
         free, positions, _ = mechanical_dofs(record)
         dofs = with_platform(free)
         point = reindex(record.state_point[positions], free, dofs)
+        point[:6] += self.locked_offset(files)
         return self.mass(dofs, point, record.azimuth, pitch)
 
     def _blade_pitch(self, files: LinFiles) -> float:
@@ -143,7 +157,8 @@ class KnownTurbine:
         accelerations = record.A[np.ix_(rates, positions)] @ collective
 
         def squared_tower_force(pitch: float) -> float:
-            mass = reindex(self._record_mass(record, pitch), with_platform(dofs), dofs, 0, 1)
+            with_locked = self._record_mass(files, record, pitch)
+            mass = reindex(with_locked, with_platform(dofs), dofs, 0, 1)
             forces = mass[dofs.index("tower_fa1")] @ accelerations
             return forces @ forces
 
@@ -298,7 +313,7 @@ def identified_structure(
     structure = replace(
         _raised(structure, reference_point[2]), platform=platform, reference_point=reference_point
     )
-    notes = tuple(_notes(best_files.name, structure, mass))
+    notes = (*_notes(best_files.name, structure, mass), *_torsion_alerts(best_files, mass))
     dofs = PLATFORM_DOFS + inputs.modes
     return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
 
@@ -332,6 +347,28 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
             files=(name,),
             size=spread,
         )
+
+
+def _torsion_alerts(files: LinFiles, mass: np.ndarray) -> Iterator[Alert]:
+    """Yield a warning unless the files give the yaw inertia of a turbine with this `mass`."""
+    assert files.mass is not None
+    is_alone = np.isclose(files.mass[_YAW, _YAW], mass[_YAW, _YAW], rtol=TOWER_BASE_RTOL)
+    if "yaw" in files.inputs.dofs and not (is_alone or _measures_torsion(files)):
+        yield Alert(
+            severity=WARNING,
+            code="linearisation",
+            kind="yaw_inertia",
+            message=f"The torsion of the tower (TwrBsMzt) can be {YAW_INERTIA_RTOL:.0%} off,"
+            " because the .lin files give only the sum of the yaw inertias of platform and turbine.",
+            remedy="Linearise with TwrBsMzt among the outputs, or name EDFile.",
+            files=(files.name,),
+            effect=YAW_INERTIA_RTOL,
+            channels=("TwrBsMzt", "YawBrMzp"),
+        )
+
+
+def _measures_torsion(files: LinFiles) -> bool:
+    return files.inputs.complete and output_index(files.records[0], "TwrBsMzt") is not None
 
 
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
@@ -396,6 +433,8 @@ def _turbine_mass(
             )
         if not is_turbine_mass(mass, tower.top_height):
             continue
+        if below.any():
+            mass[_YAW, _YAW] = _yaw_inertia(mass, from_base_loads[_YAW, _YAW], bare)
         if error < ANOTHER_PLATFORM:
             # Surge, sway and heave must have the same mass. If they differ only by the rounding of
             # the files, all take the best value. The tower-base loads give it with the digits of
@@ -412,6 +451,19 @@ def _turbine_mass(
         " platform, name EDFile or LinDeck too. If the files have few digits, change OutFmt"
     )
     raise CaseError([Problem(text, study.path, files.entry.line)])
+
+
+def _yaw_inertia(mass: np.ndarray, measured: float, bare: TurbineStructure) -> float:
+    """Return the yaw inertia [kg m²] of a turbine that was linearised on a platform.
+
+    It is a thousandth of a semisubmersible's, so the subtraction in `mass` may leave only rounding
+    errors. The value that the output TwrBsMzt has `measured` comes first, and an estimate last.
+    """
+    if np.isfinite(measured):
+        return measured
+    estimate = by_symmetry(mass, np.arange(len(mass)) != _YAW, bare)[_YAW, _YAW]
+    is_plausible = abs(mass[_YAW, _YAW] / estimate - 1) < YAW_INERTIA_RTOL
+    return mass[_YAW, _YAW] if is_plausible else estimate
 
 
 def _raised(structure: TurbineStructure, height: float) -> TurbineStructure:

@@ -25,7 +25,7 @@ from fowtio.progress import ProgressBar, log
 from fowtio.study import load_cases
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
-from fowtio.study.folder import is_old_copy
+from fowtio.study.folder import is_of_trim, is_old_copy
 from fowtio.study.operability import why_no_operation
 from fowtio.study.references import REFERENCE_TABLES, Reference
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
@@ -196,7 +196,7 @@ def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[st
     FowtioError
         The model cannot be built, or no record can be used.
     """
-    files = find_records([location], study.channels).records
+    files = [f for f in find_records([location], study.channels).records if not is_of_trim(f)]
     current = [file for file in files if not is_old_copy(file, location)] or files
     cases, not_compared = _inferred_cases(study, current, discard=None)
     notes = [f"left out as an old copy: {file}" for file in files if file not in current]

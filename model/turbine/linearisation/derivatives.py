@@ -5,7 +5,7 @@ Theory: docs/theory/linear_turbine.md#linearisation-files
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import numpy as np
 from numpy.typing import NDArray
@@ -41,11 +41,14 @@ class Derivatives:
     ----------
     rounding : float
         Relative rounding error of the accelerations as they were written.
+    locked_offset : (6,) array
+        The values of the locked platform motions [m, rad]; zero for the free ones.
     """
 
     record: Linearisation
     wind_speed: float
     rounding: float = 0.0
+    locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
 
     @cached_property
     def free_dofs(self) -> Dofs:
@@ -75,7 +78,15 @@ class Derivatives:
     @cached_property
     def point(self) -> NDArray:
         """The displacements (dofs,) at the operating point."""
-        return self.padded_with_locked(self.record.state_point[mechanical_dofs(self.record)[1]])
+        of_states = self.record.state_point[mechanical_dofs(self.record)[1]]
+        locked = reindex(self.locked_offset, PLATFORM_DOFS, self.dofs)
+        return self.padded_with_locked(of_states) + locked
+
+    @cached_property
+    def velocity(self) -> NDArray:
+        """The velocities (dofs,) at the operating point, of platform and tower only."""
+        rates = self.padded_with_locked(self.record.state_point[self._rates])
+        return rates * np.isin(self.dofs, self.rigid_dofs)
 
     @cached_property
     def mean_acceleration(self) -> NDArray | None:
@@ -95,6 +106,11 @@ class Derivatives:
         # Wind shear makes the load on a free turbine depend on heave, but less than buoyancy does.
         surge, _, heave = -np.diag(self.accelerations)[:3]
         return bool(not self.free[2] or max(surge, heave / 10) > SLOWEST_SUPPORT**2)
+
+    @property
+    def has_line_states(self) -> bool:
+        """Whether the nodes of MoorDyn's lines are states of the record."""
+        return any(name.startswith("MD") for name in self.record.state_names)
 
     def padded_with_locked(self, values: NDArray, *axes: int) -> NDArray:
         """Return values of the `free_dofs` over all `dofs`, by default along the last axis."""

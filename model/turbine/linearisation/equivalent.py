@@ -19,6 +19,9 @@ from model.turbine.structure.tower import TOWER_MODES, Tower
 from model.turbine.structure.turbine import Rotor, TurbineStructure
 
 MASSLESS = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
+# With these ratios, the yaw inertia of public turbines of 5 to 22 MW is within YAW_INERTIA_RTOL.
+_TOWER_CENTRE, _HEAD_GYRATION = 0.4, 0.138  # over the tower's length, and over the rotor radius
+YAW_INERTIA_RTOL = 0.3
 _PARABOLA = (1.0, 0.0, 0.0, 0.0, 0.0)  # fills the row of a mode that is no degree of freedom
 
 
@@ -141,15 +144,16 @@ def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> ND
 
     A linearisation gives `mass` (dofs, dofs) only for the DOFs that the mask `free` (dofs,) marks.
     The turbine is taken to be symmetric about its fore-aft plane, with the same inertia in roll as
-    in pitch. In the 5 to 22 MW reference turbines, the yaw inertia is that of the whole mass at a
-    tenth of the rotor radius.
+    in pitch. Its yaw inertia is that of the head, whose mass follows from the centre of the whole.
     """
     surge, heave, pitch = 0, 2, 4
     total = mass[surge, surge]
     # The couplings with pitch are -m x in heave and m z in surge.
     centre = np.array([-mass[heave, pitch] * free[heave], 0.0, mass[surge, pitch]]) / total
     tilt_inertia = mass[pitch, pitch] - total * centre @ centre
-    yaw_inertia = total * (0.05 * structure.rotor.diameter) ** 2
+    tower_centre = structure.tower.base_height + _TOWER_CENTRE * structure.tower.length
+    head_mass = total * (centre[2] - tower_centre) / (structure.hub_height - tower_centre)
+    yaw_inertia = head_mass * (_HEAD_GYRATION * structure.rotor.diameter / 2) ** 2
     body = rigid_mass(total, centre, np.diag([tilt_inertia, tilt_inertia, yaw_inertia]))
     return np.where(np.outer(free, free), mass, np.pad(body, (0, len(mass) - 6)))
 

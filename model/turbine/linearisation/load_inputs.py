@@ -159,8 +159,7 @@ class LoadInputs:
 
         # An acceleration of HydroDyn's mesh alone loads the platform with minus its added mass.
         body, members = (
-            -self.mass_rows[:6] @ self.accelerations(rf"HD {mesh} [XYZ] \w+ acceleration")
-            for mesh in ("WAMIT", "Morison")
+            self._resistance(mesh, r"\w+ acceleration") for mesh in ("WAMIT", "Morison")
         )
         size = np.sqrt(np.diag(self.mass_rows)[:6])  # makes translations and rotations comparable
         total_mass = size[0] ** 2
@@ -169,6 +168,25 @@ class LoadInputs:
             return None
         asymmetry = np.abs((body - body.T) / np.outer(size, size)).max()
         return body if asymmetry < 0.01 else None
+
+    @cached_property
+    def body_damping(self) -> NDArray | None:
+        """AddBLin (6, 6), without the drag of members; None if the `added_mass` is."""
+        return None if self.added_mass is None else self._resistance("WAMIT", r"\w+ velocity")
+
+    @cached_property
+    def body_stiffness(self) -> NDArray | None:
+        """The sum (6, 6) of hydrostatic stiffness and AddCLin; None if the `added_mass` is."""
+        if self.added_mass is None:
+            return None
+        stiffness = self._resistance("WAMIT", "(translation displacement|orientation)")
+        # A translation of the mesh alone gives the buoyancy a lever, so symmetry gives these terms.
+        stiffness[3:, :3] = stiffness[:3, 3:].T
+        return stiffness
+
+    def _resistance(self, mesh: str, motion: str) -> NDArray:
+        """Return minus the platform load (6, inputs) per unit motion of a mesh of HydroDyn."""
+        return -self.mass_rows[:6] @ self.accelerations(f"HD {mesh} [XYZ] {motion}")
 
     def mass_above(self, base_height: float) -> NDArray:
         """Return the mass matrix (6, 6) of the upright turbine, whatever its support is.

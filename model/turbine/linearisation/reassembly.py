@@ -1,4 +1,4 @@
-"""A check of the separation: turbine and support together must have the modes of their file.
+"""Checks that turbine and support, joined again, have the modes of their linearisation.
 
 Theory: docs/theory/linear_turbine.md#linearisation-files
 """
@@ -6,9 +6,11 @@ Theory: docs/theory/linear_turbine.md#linearisation-files
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 import numpy as np
 import scipy
+from numpy.typing import NDArray
 
 from model.dynamics.dofs import Dofs
 from model.dynamics.force import ConstantMatrices, widen
@@ -17,6 +19,7 @@ from model.turbine.linearisation.substructure import subdyn_states
 from model.turbine.linearisation.turbine import mechanical_dofs
 
 _FASTEST = 2 * np.pi  # rad/s; it includes the first tower and blade modes
+_SLOW = 1e-6  # rad²/s², which pairs the modes that nothing restores
 _MOST_DAMPING = 0.5  # of critical; near 1, small changes move an eigenvalue far
 
 
@@ -64,3 +67,51 @@ def eigenvalue_error(
     errors = distance[modes, partners]
     worst_pole = poles[modes[errors.argmax()]]
     return float(errors.max()), float(2 * np.pi / worst_pole.imag)
+
+
+class PairedMode(NamedTuple):
+    """An undamped mode of a model, and the nearest one of a linearisation.
+
+    Attributes
+    ----------
+    squared_frequency, decay : (2,) array
+        ω² [rad²/s²] and the modal damping 2 ζ ω [rad/s], of the linearisation and of the model.
+    shape, projection : (dofs,) array
+        The model's mode φ, and the row ψ for which ψ K φ = ω² and ψ B φ = 2 ζ ω.
+    """
+
+    squared_frequency: NDArray
+    decay: NDArray
+    shape: NDArray
+    projection: NDArray
+
+    def share(self, matrix: NDArray) -> float:
+        """Return what a stiffness (dofs, dofs) adds to ω², or a damping to 2 ζ ω."""
+        return float((self.projection @ matrix @ self.shape).real)
+
+
+def paired_modes(linearised: ConstantMatrices, model: ConstantMatrices) -> dict[str, PairedMode]:
+    """Return the modes of two sets of equations, by the degree of freedom that dominates each.
+
+    The modes are the eigenvectors of M⁻¹ K, which exist however large the damping is. Both dampings
+    are projected on those of the `model`, so that modes of equal frequency cannot be confused.
+    """
+    values, shapes = np.linalg.eig(np.linalg.solve(model.mass, model.stiffness))
+    coordinates = np.linalg.inv(shapes)
+    projections = coordinates @ np.linalg.inv(model.mass)
+    others = np.linalg.eigvals(np.linalg.solve(linearised.mass, linearised.stiffness))
+
+    distance = np.abs(others - values[:, None]) / (np.abs(others) + np.abs(values[:, None]) + _SLOW)
+    _, partners = scipy.optimize.linear_sum_assignment(distance**2)
+    # Participation factors (dofs, modes) do not depend on the units of the degrees of freedom.
+    _, modes = scipy.optimize.linear_sum_assignment(np.abs(shapes * coordinates.T), maximize=True)
+    decays = [np.diag(projections @ part.damping @ shapes).real for part in (linearised, model)]
+    return {
+        dof: PairedMode(
+            squared_frequency=np.real([others[partners[k]], values[k]]),
+            decay=np.array([decay[k] for decay in decays]),
+            shape=shapes[:, k],
+            projection=projections[k],
+        )
+        for dof, k in zip(model.dofs, modes, strict=True)
+    }

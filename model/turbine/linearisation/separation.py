@@ -248,7 +248,8 @@ class Separation:
         inertia_forces = self.mass[:rigid] @ self.files.accelerations
         sizes = np.linalg.norm(inertia_forces / self._scale[:, None], axis=0)
         to_base = np.pad(self.to_base, [(0, 0), (0, rigid - 6)])
-        yield from self._translation_conditions(to_base, sizes)
+        if not self.files.has_line_states:  # whose condensation amplifies the rounding errors
+            yield from self._translation_conditions(to_base, sizes)
         yield from self._bending_conditions(to_base, sizes)
 
     def _translation_conditions(self, to_base: NDArray, sizes: NDArray) -> Iterator[_KnownForces]:

@@ -87,7 +87,7 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
         pairs = list(zip(record.state_dof, record.state_rate, strict=True))
         angle_states = [pairs.index((angle, 0)) for angle in angles]
         rate_states = [pairs.index((angle, 1)) for angle in angles]
-        axes = _euler_axes(record.state_point[angle_states])
+        axes = euler_axes(record.state_point[angle_states])
         for rows in (angle_states, rate_states):
             transform[np.ix_(rows, rows)] = axes
     if np.array_equal(transform, np.eye(len(sign))):
@@ -105,8 +105,8 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
     )
 
 
-def _euler_axes(angles: NDArray) -> NDArray:
-    """Fixed-axes rotation rates (3, 3) per unit rate of roll, pitch and yaw."""
+def euler_axes(angles: NDArray) -> NDArray:
+    """Return the rotation rates (3, 3) about fixed axes per unit rate of roll, pitch and yaw."""
     _, pitch, yaw = map(float, angles)
     cos, sin = math.cos(yaw), math.sin(yaw)
     roll_axis = (cos * math.cos(pitch), sin * math.cos(pitch), -math.sin(pitch))

@@ -16,7 +16,8 @@ from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import LinearisationEntry, load
 from fowtio.study.turbine.lin_deck import deck_alerts, subtracted_parts
 from fowtio.study.turbine.lin_files import LinFiles
-from fowtio.study.turbine.linearised import Candidates, LinearisedTurbine
+from fowtio.study.turbine.linearised.masses import Candidates
+from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine
 from model.conventions import PLATFORM_DOFS
 from model.turbine.linearisation.turbine import mechanical_dofs

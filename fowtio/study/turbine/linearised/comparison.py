@@ -1,0 +1,273 @@
+"""Whether the model of a study reproduces its linearisation files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert, first_few
+from fowtio.analysis.model import Model
+from fowtio.study.turbine.linearised.additional import additional_damping, additional_stiffness
+from fowtio.study.turbine.linearised.counterpart import TENSION_RTOL, Counterpart
+from fowtio.study.turbine.linearised.system import LinearisedSystem
+from model.conventions import PLATFORM_DOFS, dof_unit
+from model.dynamics.force import widen
+from model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
+from model.turbine.linearisation.reassembly import PairedMode, paired_modes
+
+PERIOD, DAMPING, POSITION, MASS, TENSION = "period", "damping ratio", "position", "mass", "tension"
+PERIOD_RTOL = 0.015  # which keeps a study within 2 % of its deck
+DAMPING_ATOL, DAMPING_RTOL = 0.003, 0.1  # of the critical damping, and of the damping itself
+MASS_RTOL = 0.02
+ANGLE_TOLERANCE = np.radians(0.2)  # also of a horizontal offset over the hub height
+DRAFT_TOLERANCE = 1e-3  # of the hub height
+_TOWER_MODES = ("tower_fa1", "tower_ss1")
+_TILTS = ("heave", "roll", "pitch")
+_HEAVE = 2
+
+# The inputs of a study that determine each quantity, by the motions
+_HORIZONTAL, _HEELING = ("surge", "sway", "yaw"), ("roll", "pitch")
+_ENTRIES = {
+    (PERIOD, _HORIZONTAL): ("AddCLin", "MooringFile", "WtrDpth"),
+    (PERIOD, ("heave",)): ("AddCLin", "HydroFile", "PtfmMass"),
+    (PERIOD, _HEELING): ("AddCLin", "PtfmCM", "PtfmIner", "HydroFile"),
+    (PERIOD, _TOWER_MODES): ("EDFile", "PtfmIner"),
+    (DAMPING, PLATFORM_DOFS): ("AddBLin",),
+    (DAMPING, _TOWER_MODES): ("EDFile",),
+    (POSITION, _HORIZONTAL): ("AddF0", "MooringFile"),
+    (POSITION, ("heave",)): ("HydroVolume", "PtfmMass", "AddF0"),
+    (POSITION, _HEELING): ("PtfmCM", "HydroCOB", "AddF0"),
+    (MASS, PLATFORM_DOFS[:3]): ("PtfmMass", "HydroFile"),
+    (MASS, PLATFORM_DOFS[3:]): ("PtfmIner", "PtfmCM", "PtfmRef", "HydroFile"),
+}
+_OF_TENSIONS = ("WtrDpth", "MooringFile")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Compared:
+    """One quantity in the files and in the study, in SI units.
+
+    Attributes
+    ----------
+    quantity : {"period", "damping ratio", "position", "mass", "tension"}
+    of : str
+        A degree of freedom, or a mooring line.
+    files, study : float
+        A period is infinite if nothing restores the motion.
+    entries : tuple of str
+        The inputs of a study that determine the quantity, the likeliest cause first.
+    """
+
+    quantity: str
+    of: str
+    files: float
+    study: float
+    agrees: bool
+    entries: tuple[str, ...]
+
+    def __str__(self) -> str:
+        unit, factor = self.unit
+        study, files = (f"{factor * value:z.4g} {unit}" for value in (self.study, self.files))
+        return f"the {self.quantity} of {self.of} is {study} in the study and {files} in the files"
+
+    @property
+    def unit(self) -> tuple[str, float]:
+        """The unit for people, and the factor that converts to it."""
+        is_angle = self.of in PLATFORM_DOFS and dof_unit(self.of) == "rad"
+        return {
+            PERIOD: ("s", 1.0),
+            DAMPING: ("%", 100.0),
+            POSITION: ("deg", 180 / np.pi) if is_angle else ("m", 1.0),
+            MASS: ("t m²" if is_angle else "t", 1e-3),
+            TENSION: ("kN", 1e-3),
+        }[self.quantity]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Comparison:
+    """The model of a study beside the linearisation files of one wind speed.
+
+    Attributes
+    ----------
+    omitted : str
+        A sentence on what these files cannot confirm; empty if they confirm the whole model.
+    additions : dict
+        What would have to be added to AddCLin or AddBLin (6, 6), if periods or dampings differ.
+    """
+
+    files: str
+    wind_speed: float
+    values: tuple[Compared, ...]
+    omitted: str
+    additions: dict[str, np.ndarray]
+
+    @property
+    def differences(self) -> list[Compared]:
+        """The values that disagree. Masses and tensions come first, because they cause others."""
+        order = (MASS, TENSION, PERIOD, POSITION, DAMPING)
+        differing = (value for value in self.values if not value.agrees)
+        return sorted(differing, key=lambda value: order.index(value.quantity))
+
+    def alerts(self, *, of_damping: bool = True) -> Iterator[Alert]:
+        """Yield a warning if a difference remains; one `of_damping` can be left out."""
+        differences = [d for d in self.differences if of_damping or d.quantity != DAMPING]
+        if not differences:
+            return
+        first, *others = differences
+        names = [f"{value.quantity} of {value.of}" for value in others]
+        also = f" These differ too: {first_few(names)}." if others else ""
+        entries = dict.fromkeys(entry for value in differences for entry in value.entries)
+        yield Alert(
+            severity=WARNING,
+            code="linearisation",
+            kind="other_floater",
+            message=f"The study does not reproduce its linearisation: {first}.{also}",
+            remedy=f"Unless the study is meant to differ, check {', '.join(entries)}.",
+            files=(self.files,),
+            size=len(differences),
+        )
+
+
+def compare(system: LinearisedSystem, model: Model) -> Comparison:
+    """Compare natural periods, damping and operating point of a model with a linearisation."""
+    both = Counterpart(system, model)
+    values = list(_modes(both))
+    if system.has_floater:
+        values += [*_positions(both), *_masses(both), *_tensions(both)]
+    return Comparison(
+        files=system.name,
+        wind_speed=system.wind_speed,
+        values=tuple(values),
+        omitted=_omitted(system),
+        additions=_additions(both, {value.quantity for value in values if not value.agrees}),
+    )
+
+
+def _additions(both: Counterpart, differing: set[str]) -> dict[str, np.ndarray]:
+    """Return the matrices that would mend the `differing` quantities, unless these rule it out."""
+    if not both.system.has_floater or differing & {MASS, TENSION}:
+        return {}
+    matrices = {}
+    if PERIOD in differing:
+        matrices["AddCLin"] = additional_stiffness(both, has_same_lines=both.has_same_tensions)
+    if DAMPING in differing:
+        matrices["AddBLin"] = additional_damping(both)
+    return {name: matrix for name, matrix in matrices.items() if matrix.any()}
+
+
+def _omitted(system: LinearisedSystem) -> str:
+    if not system.has_floater:
+        return "The files confirm only the turbine, on their own support, and not the floater."
+    if system.has_elastic_hull:
+        return "The files do not confirm heave, roll and pitch, which SubDyn linearises poorly."
+    if system.lines == "MoorDyn":
+        return "The files do not confirm the lines' stiffness, which MoorDyn linearises poorly."
+    if system.lines == "none":
+        return "The files have no moorings."
+    return ""
+
+
+def _motions(system: LinearisedSystem) -> list[str]:
+    """Return the platform motions that can be compared."""
+    free = [dof for dof, is_free in zip(PLATFORM_DOFS, system.free, strict=False) if is_free]
+    unreliable = _TILTS if system.has_elastic_hull else ()
+    return [dof for dof in free if system.has_floater and dof not in unreliable]
+
+
+def _compared(quantity: str, dof: str, files: float, study: float, agrees: bool) -> Compared:
+    entries = next(v for (name, dofs), v in _ENTRIES.items() if name == quantity and dof in dofs)
+    return Compared(
+        quantity=quantity,
+        of=dof,
+        files=float(files),
+        study=float(study),
+        agrees=bool(agrees),
+        entries=entries,
+    )
+
+
+def _modes(both: Counterpart) -> Iterator[Compared]:
+    """Yield period and damping ratio of the platform motions and the first tower modes."""
+    system = both.system
+    free = np.ix_(system.free, system.free)
+    dofs = np.array(system.turbine.dofs)[system.free].tolist()
+    modes = paired_modes(widen(both.of_files, dofs), widen(both.of_model, dofs))
+    for dof in (*_motions(system), *(dof for dof in _TOWER_MODES if dof in dofs)):
+        mode = modes[dof]
+        of_files, of_study = mode.squared_frequency
+        if mode.squared_frequency.max() < SLOWEST_SUPPORT**2:
+            continue
+        # A period changes half as much as ω².
+        of_lines = abs(mode.share(both.mooring_uncertainty[free]))
+        agrees = abs(of_files - of_study) <= 2 * PERIOD_RTOL * abs(of_study) + of_lines
+        if of_lines < 2 * PERIOD_RTOL * abs(of_study) or not agrees:
+            yield _compared(PERIOD, dof, _period(of_files), _period(of_study), agrees)
+        yield _damping(dof, mode, mode.share(both.possible_drag[free]))
+
+
+def _period(squared_frequency: float) -> float:
+    return 2 * np.pi / np.sqrt(squared_frequency) if squared_frequency > 0 else np.inf
+
+
+def _damping(dof: str, mode: PairedMode, of_drag: float) -> Compared:
+    """Return the damping ratios of a mode, of which the files' may include a part `of_drag`."""
+    _, squared_frequency = mode.squared_frequency
+    critical = 2 * np.sqrt(max(squared_frequency, SLOWEST_SUPPORT**2))
+    of_files, of_study = mode.decay / critical
+    # The linearised deck may have had any part of the drag, so the nearest value counts.
+    of_files -= np.clip(of_files - of_study, 0.0, max(of_drag, 0.0) / critical)
+    agrees = abs(of_files - of_study) <= DAMPING_ATOL + DAMPING_RTOL * abs(of_study)
+    return _compared(DAMPING, dof, of_files, of_study, agrees)
+
+
+def _positions(both: Counterpart) -> Iterator[Compared]:
+    """Yield the equilibria, one step of Newton's method away from the operating point."""
+    system = both.system
+    if system.acceleration is None:
+        return
+    # Only the motions that are restored and have known loads move in that step.
+    stiffness, mass = both.of_model.stiffness[:6, :6], both.of_model.mass[:6, :6]
+    is_restored = np.diag(stiffness) > SLOWEST_SUPPORT**2 * np.diag(mass)
+    moves = np.isin(PLATFORM_DOFS, _motions(system)) & system.has_known_load & is_restored
+    compliance = np.linalg.inv(stiffness[np.ix_(moves, moves)])
+    of_files, of_study = (
+        system.turbine.point[:6][moves] + compliance @ part.force[:6][moves]
+        for part in (both.of_files, both.of_model)
+    )
+
+    height = both.model.structure.hub_height
+    tolerance = ANGLE_TOLERANCE * np.repeat([height, 1.0], 3)
+    tolerance[_HEAVE] = DRAFT_TOLERANCE * height
+    if springs := both.moorings.stiffness[_HEAVE, _HEAVE]:  # tendons feel millimetres
+        pull = abs(both.moorings.force[_HEAVE])
+        tolerance[_HEAVE] = min(tolerance[_HEAVE], TENSION_RTOL * pull / abs(springs))
+    tolerance = tolerance[moves] + np.abs(compliance) @ both.force_uncertainty[moves]
+    for k, dof in enumerate(np.array(PLATFORM_DOFS)[moves].tolist()):
+        agrees = abs(of_files[k] - of_study[k]) <= tolerance[k]
+        yield _compared(POSITION, dof, of_files[k], of_study[k], agrees)
+
+
+def _masses(both: Counterpart) -> Iterator[Compared]:
+    """Yield the masses and moments of inertia, with the added mass, if the files give them."""
+    system = both.system
+    if system.mass is None:
+        return
+    for dof in _motions(system):
+        k = PLATFORM_DOFS.index(dof)
+        of_files, of_study = system.mass[k, k], both.of_model.mass[k, k]
+        yield _compared(MASS, dof, of_files, of_study, abs(of_study / of_files - 1) <= MASS_RTOL)
+
+
+def _tensions(both: Counterpart) -> Iterator[Compared]:
+    """Yield the fairlead tensions at the operating point, if they are outputs."""
+    for line, (of_files, of_study) in both.tensions.items():
+        yield Compared(
+            quantity=TENSION,
+            of=f"line {line + 1}",
+            files=of_files,
+            study=of_study,
+            agrees=abs(of_study - of_files) <= TENSION_RTOL * of_files,
+            entries=_OF_TENSIONS,
+        )

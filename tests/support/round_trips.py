@@ -1,0 +1,329 @@
+"""Seeded round trips: from a bundled deck, through OpenFAST and a folder of files, to a study.
+
+`python -m tests.support.round_trips` prints the outcome of each seed, and the counts.
+"""
+
+import re
+import shutil
+import subprocess
+import tempfile
+from collections import Counter
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+import fowtio
+from fowtio.analysis.load_case_points import steady_case
+from fowtio.formats.mooring.map import write_map
+from fowtio.formats.mooring.moordyn import write_moordyn
+from fowtio.formats.openfast.edit import map_rows, set_channels
+from fowtio.formats.openfast.input import read_input
+from fowtio.results.report.agreement import study_agreement
+from fowtio.study.from_files import is_complete, write_files_study
+from model.conventions import PLATFORM_DOFS
+from model.mooring.network import usual_dynamics
+from tests.support import ROOT
+from tests.support.folders import change, flat_copy
+
+SEEDS = range(84)
+FLOATERS = ("spar_5mw", "semi_5mw", "barge_5mw", "semi_10mw", "semi_15mw", "semi_22mw", "tlp_5mw")
+PERIOD_RTOL, STD_RTOL = 0.02, 0.05  # the project's requirements
+RIGHT, RIGHT_WITH_EDITS = "right without an edit", "right with the values that init asks for"
+SAYS_SO, SILENTLY_WRONG = "differs, and says so", "silently wrong"
+
+_BASE_LOADS = [f"TwrBs{kind}{axis}t" for kind in "FM" for axis in "xyz"]
+OUTPUTS = {
+    "motions": [],
+    "fore-aft": ["TwrBsFxt", "TwrBsMyt", "NcIMUTAxs"],
+    "all": [*_BASE_LOADS, "RotThrust", "RotTorq", "BldPitch1"],
+}
+DIGITS = {4: "ES10.3E2", 6: "ES13.5E2", 10: "ES17.9E3"}
+STARTS = {  # the largest initial displacements [m, deg]
+    "rest": {},
+    "heave": {"PtfmHeave": 2.0},
+    "pitch": {"PtfmPitch": 5.0},
+    "anywhere": {
+        **{"PtfmSurge": 10.0, "PtfmSway": 5.0, "PtfmHeave": 1.0, "TTDspFA": 0.3},
+        **{"PtfmRoll": 2.0, "PtfmPitch": 3.0, "PtfmYaw": 2.0},
+    },
+}
+LOCKS = {"none": (), "yaw": ("Y",), "planar": ("Sw", "R", "Y"), "heave": ("Hv",)}
+MODES = {
+    "fore-aft": ("TwFADOF1",),
+    "tower": ("TwFADOF1", "TwSSDOF1"),
+    "all": ("TwFADOF1", "TwSSDOF1", "TwFADOF2", "TwSSDOF2", "FlapDOF1", "FlapDOF2", "EdgeDOF"),
+}
+MOORINGS = ("MAP", "MAP with depths", "MoorDyn", "MoorDyn with WtrDpth")
+_FLAGS = dict(zip(("Sg", "Sw", "Hv", "R", "P", "Y"), PLATFORM_DOFS, strict=True))
+_AZIMUTHS = 4
+_CHANNELS = re.compile(r"Ptfm(Surge|Sway|Heave|Roll|Pitch|Yaw)$|TwrBs[FM]|T\[")
+
+
+@dataclass(frozen=True)
+class Recipe:
+    """How a deck is linearised, and which of its files the folder gets."""
+
+    floater: str
+    outputs: str = "all"
+    has_tensions: bool = True
+    inputs: int = 2
+    digits: int = 10
+    start: tuple[tuple[str, float], ...] = ()
+    locks: str = "none"
+    modes: str = "tower"
+    mooring: str = "MAP"
+    linearised_lines: str = "MAP"
+    wind_speed: float = 0.0
+    files: tuple[str, ...] = ("ElastoDyn",)
+
+    @property
+    def is_complete(self):
+        """Whether the folder has what docs/how-to/single_files.md asks for."""
+        gives_mass = self.inputs == 2 and self.locks == "none" and self.outputs == "all"
+        has_turbine = "ElastoDyn" in self.files or gives_mass
+        if self.wind_speed:
+            has_turbine = {"ElastoDyn", "AeroDyn"} <= set(self.files)
+        has_depth = self.has_tensions or self.mooring != "MAP" or "primary" in self.files
+        has_volume = self.locks != "heave" or "HydroDyn" in self.files
+        return has_turbine and has_depth and has_volume
+
+
+def recipe_of(seed):
+    random = np.random.default_rng(seed)
+
+    def one_of(options, weights=None):
+        weights = weights and np.divide(weights, sum(weights))
+        return list(options)[random.choice(len(options), p=weights)]
+
+    floater = FLOATERS[seed % len(FLOATERS)]
+    limits = STARTS[one_of(STARTS)]
+    start = {name: round(limit * random.uniform(-1, 1), 2) for name, limit in limits.items()}
+    locks = one_of(LOCKS, [6, 1, 2, 1])
+    for flag in LOCKS[locks]:  # a locked motion stands at a small static offset, or at zero
+        start[f"Ptfm{_FLAGS[flag].title()}"] = one_of([0.0, 0.0, -0.4])
+    mooring = one_of(MOORINGS)
+    lines = one_of(["MAP", "MoorDyn"]) if mooring.startswith("MoorDyn") else "MAP"
+    if floater == "tlp_5mw":  # MAP++ can linearise its tendons only when they are stretched
+        start = {"PtfmSurge": 12.0} if lines == "MAP" else {}
+    chances = {"ElastoDyn": 0.65, "HydroDyn": 0.35, "primary": 0.15, "AeroDyn": 0.6}
+    return Recipe(
+        floater=floater,
+        outputs=one_of(OUTPUTS),
+        has_tensions=one_of([True, False], [3, 1]),
+        inputs=one_of([0, 1, 2], [1, 1, 3]),
+        digits=one_of(DIGITS),
+        start=tuple(start.items()),
+        locks=locks,
+        modes=one_of(MODES),
+        mooring=mooring,
+        linearised_lines=lines,
+        wind_speed=one_of([0.0, 8.0, 16.0], [6, 1, 1]),
+        files=tuple(name for name, chance in chances.items() if random.random() < chance),
+    )
+
+
+def write_deck(recipe, folder):
+    """Write the deck of a recipe, which holds rotor speed and pitch; return its primary file."""
+    source = ROOT / "validation/scorecard" / recipe.floater / "main.fst"
+    primary = flat_copy(source, folder)
+    main, lines = read_input(primary), fowtio.read_deck(source).mooring
+
+    main.file("MooringFile").unlink()
+    _write_moorings(recipe, lines, folder)
+    in_wind = int(recipe.wind_speed > 0)
+    change(primary, CompServo=0, CompAero=2 * in_wind, CompInflow=in_wind)
+    change(primary, **_mooring_module(recipe.mooring))
+
+    speed, pitch = _rotor_state(source, recipe.wind_speed)
+    flags = dict.fromkeys((*MODES["all"], "DrTrDOF", "GenDOF", "YawDOF"), False)
+    flags |= dict.fromkeys(MODES[recipe.modes], True)
+    flags |= {f"Ptfm{flag}DOF": flag not in LOCKS[recipe.locks] for flag in _FLAGS}
+    start = {f"Ptfm{dof.title()}": 0.0 for dof in PLATFORM_DOFS} | dict(recipe.start)
+    pitches = {f"BlPitch({blade})": pitch for blade in (1, 2, 3)}
+    elastodyn = change(main.file("EDFile"), RotSpeed=speed, NBlGages=0, **flags, **start, **pitches)
+    channels = [f"Ptfm{dof.title()}" for dof in PLATFORM_DOFS] + OUTPUTS[recipe.outputs]
+    elastodyn.write_text(set_channels(elastodyn.read_text("utf-8"), channels), "utf-8")
+
+    change(main.file("InflowFile"), WindType=1, HWindSpeed=recipe.wind_speed, PLExp=0)
+    change(main.file("AeroFile"), UA_Mod=0, DBEMT_Mod=0)
+    # Long members keep the linearisation short.
+    hydrodyn = main.file("HydroFile")
+    text = hydrodyn.read_text("utf-8")
+    hydrodyn.write_text(map_rows(text, lambda row: {"MDivSize": "30"} if "MDivSize" in row else {}))
+    change(hydrodyn, MnDrift=0, NewmanApp=0, DiffQTF=0, SumQTF=0)
+    return primary
+
+
+def _write_moorings(recipe, lines, folder):
+    text = write_map(replace(lines, dynamics=None), folder / "MAP.dat").read_text()
+    if recipe.mooring == "MAP with depths":
+        text = text.replace(" depth ", f" {-lines.depth} ")
+    else:
+        text = re.sub(rf" -{lines.depth:g}(\.0*)? ", " depth ", text)
+    (folder / "MAP.dat").write_text(
+        text if recipe.has_tensions else re.sub(r"tension_\w+", "", text)
+    )
+
+    dynamics = lines.dynamics or usual_dynamics(lines.mass_per_length, lines.diameter)
+    text = write_moordyn(replace(lines, dynamics=dynamics), folder / "MoorDyn.dat").read_text()
+    if recipe.mooring != "MoorDyn with WtrDpth":
+        text = re.sub(r".*WtrDpth.*\n", "", text)
+    (folder / "MoorDyn.dat").write_text(
+        text if recipe.has_tensions else re.sub("FairTen.*\n", "", text)
+    )
+
+
+def _mooring_module(kind):
+    name = kind.split()[0]
+    return {"CompMooring": 1 if name == "MAP" else 3, "MooringFile": f'"{name}.dat"'}
+
+
+def _rotor_state(deck, wind_speed):
+    """Return rotor speed [rpm] and blade pitch [deg] of a deck's controller in a steady wind."""
+    if not wind_speed:
+        return 0.0, 0.0
+    statistics = fowtio.analyse(fowtio.build(deck), [steady_case(wind_speed)])[0].statistics
+    speed, pitch = (
+        statistics["RotSpeed"].mean * 30 / np.pi,
+        np.degrees(statistics["BldPitch1"].mean),
+    )
+    return round(speed, 2), round(pitch, 2)
+
+
+def linearise(recipe, deck, folder):
+    """Linearise a copy of a deck from its initial state, and return the primary file of the copy."""
+    primary = shutil.copytree(deck.parent, folder) / deck.name
+    main = read_input(primary)
+    times = [0.0]
+    if speed := read_input(main.file("EDFile")).number("RotSpeed"):
+        times = np.arange(_AZIMUTHS) * 60 / speed / _AZIMUTHS
+    step = times[1] / 100 if speed else 0.0125
+    linearisation = {
+        "Linearize": True,
+        "NLinTimes": len(times),
+        "LinTimes": ", ".join(f"{max(time - step / 2, 0):.6f}" for time in times),
+        "LinInputs": min(recipe.inputs, 1) if speed else recipe.inputs,  # all would take minutes
+        "OutFmt": f'"{DIGITS[recipe.digits]}"',
+    }
+    change(primary, TMax=times[-1] + 2 * step, DT=step, DT_Out='"DEFAULT"', **linearisation)
+    change(primary, **_mooring_module(recipe.linearised_lines))
+    change(main.file("HydroFile"), RdtnMod=0, ExctnMod=0)
+    change(main.file("SeaStFile"), WaveMod=0, WaveTMax=20, WaveStMod=0)
+    done = subprocess.run(["openfast", primary.name], cwd=folder, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout[-800:]
+    return primary
+
+
+def write_folder(recipe, deck, linearised, folder):
+    """Copy the .lin files and some files of the deck into a folder."""
+    main = read_input(deck)
+    flat_copy(main.file("MooringFile"), folder)
+    flat_copy(deck.with_name(read_input(main.file("HydroFile")).text("PotFile")), folder)
+    for file in linearised.parent.glob("*.lin"):
+        shutil.copy(file, folder)
+    if "ElastoDyn" in recipe.files:
+        flat_copy(main.file("EDFile"), folder)
+    if "HydroDyn" in recipe.files:
+        flat_copy(main.file("HydroFile"), folder)
+    if "AeroDyn" in recipe.files and recipe.wind_speed:
+        flat_copy(main.file("AeroFile"), folder)
+    if "primary" in recipe.files:
+        shutil.copy(deck, folder)
+    return folder
+
+
+@dataclass(frozen=True)
+class Trip:
+    """The outcome of a round trip, with the relative errors that exceed their tolerance."""
+
+    outcome: str
+    is_confirmed: bool  # by the comparison of `init`
+    excessive: dict[str, float]
+
+
+def round_trip(recipe, work):
+    deck = write_deck(recipe, work / "deck")
+    folder = write_folder(recipe, deck, linearise(recipe, deck, work / "lin"), work / "files")
+    return judged(recipe, deck, folder, work)
+
+
+def judged(recipe, deck, folder, work):
+    """Write the study of a folder, add what it asks for, and compare it with the deck."""
+    expected = fowtio.build(deck)
+    path, notes = write_files_study(folder, work / "study")
+    needs_edits = not is_complete(path)
+    if re.search(r"UNKNOWN +EDFile", path.read_text("utf-8")):
+        flat_copy(read_input(deck).file("EDFile"), folder)
+        path, notes = write_files_study(folder, work / "study_with_elastodyn")
+    _fill_in(path, expected)
+
+    agreement = study_agreement(path)
+    excessive = _excessive_errors(recipe, fowtio.build(path), expected)
+    if not excessive:
+        return Trip(RIGHT_WITH_EDITS if needs_edits else RIGHT, agreement.holds, {})
+    # A difference may be named by the comparison, or be within what a warning or a note allows.
+    allowed = {name: alert.effect for alert in agreement.alerts for name in alert.channels}
+    if any("rotor is generic" in str(note) for note in notes):
+        allowed |= dict.fromkeys(excessive, 0.1) | {"PtfmYaw": 0.3, "TwrBsMzt": 0.3}
+    is_stated = all(abs(error) <= allowed.get(name, 0) for name, error in excessive.items())
+    says_so = is_stated or not agreement.holds
+    return Trip(SAYS_SO if says_so else SILENTLY_WRONG, agreement.holds, excessive)
+
+
+def _fill_in(study, deck):
+    values = {
+        "WtrDpth": deck.depth,
+        "HydroVolume": deck.hydro.volume,
+        "PtfmMass": deck.platform.mass,
+        "PtfmCM": deck.platform.centre,
+        "PtfmIner": np.diag(deck.platform.inertia),
+    }
+
+    def filled(match):
+        return '"' + " ".join(map(str, np.atleast_1d(values[match[1]]))) + f'" {match[1]}'
+
+    study.write_text(re.sub(r"UNKNOWN +(\w+)", filled, study.read_text("utf-8")), "utf-8")
+
+
+def _excessive_errors(recipe, model, deck):
+    """Return the relative errors of periods and σ in oblique waves that exceed their tolerance."""
+    if not model.source.modules.has_drag:  # the user adds the drag, as `init` asks
+        model = replace(model, drag=deck.drag, quadratic_damping=deck.quadratic_damping)
+    sea = fowtio.SeaState(significant_height=4.0, peak_period=10.0, heading=np.radians(30))
+    case = fowtio.LoadCase(name="oblique", wind_speed=recipe.wind_speed, turbulence=None, sea=sea)
+    found, expected = (fowtio.analyse(m, [case], fowtio.Settings()) for m in (model, deck))
+
+    modes, right_modes = found.points[0].modes, expected.points[0].modes
+    errors = {}
+    for name, frequency in zip(right_modes.names, right_modes.frequency, strict=True):
+        of_periods = frequency / modes.frequency - 1
+        if name in PLATFORM_DOFS:
+            errors[name] = of_periods[modes.names.index(name)]
+        elif name in ("tower_fa1", "tower_ss1"):  # which can share their name with a blade mode
+            errors[name] = min(of_periods, key=abs)
+    excessive = {name: error for name, error in errors.items() if abs(error) > PERIOD_RTOL}
+
+    for name in filter(_CHANNELS.match, expected[0].statistics.names):
+        std, right_std = found[0].statistics[name].std, expected[0].statistics[name].std
+        # The channels of locked motions are zero but for rounding.
+        if right_std > 1e-6 and abs(std / right_std - 1) > STD_RTOL:
+            excessive[name] = std / right_std - 1
+    return excessive
+
+
+def main():
+    counts = Counter()
+    for seed in SEEDS:
+        recipe = recipe_of(seed)
+        with tempfile.TemporaryDirectory() as work:
+            trip = round_trip(recipe, Path(work))
+        print(seed, recipe, trip, flush=True)
+        kind = "complete" if recipe.is_complete else "incomplete"
+        counts[kind, trip.outcome, "confirmed" if trip.is_confirmed else "not confirmed"] += 1
+    for key, count in sorted(counts.items()):
+        print(count, *key, sep=", ")
+
+
+if __name__ == "__main__":
+    main()
