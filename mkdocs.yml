@@ -58,7 +58,6 @@ nav:
       - 2. Validate the model: tutorials/code_to_code.md
       - 3. Export an FMU: tutorials/first_fmu.md
       - The whole job in Python: tutorials/python_round.md
-      - A worked example without a deck: tutorials/without_a_deck.md
       - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - Your own floater: tutorials/own_floater.md
       - A design that passes: tutorials/passing_design.md
@@ -96,7 +95,6 @@ nav:
       - File formats: reference/formats.md
       - Inputs of a deck: reference/deck_inputs.md
       - Coefficient files: reference/coefficient_files.md
-      - Linearisation files: reference/linearisation_files.md
       - Alerts: reference/alerts.md
       - Verdicts and error measures: reference/validation_measures.md
       - Design criteria: reference/design_criteria.md

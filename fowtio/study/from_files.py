@@ -473,8 +473,8 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
     in_wind = any(entry.wind_speed for entry in draft.entries)
     if in_wind and draft.files["elastodyn"] and not draft.files.get("aerodyn"):
         yield (
-            "the rotor is generic, for lack of AeroDyn's file; in wind, yaw and the tower's torsion"
-            " can then be 30 % off, and other results 10 %"
+            "the rotor is generic, for lack of AeroDyn's file; in wind, yaw, torsion and side-side"
+            " loads can then be 30 % off, and other results 10 %"
         )
     if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
         yield (

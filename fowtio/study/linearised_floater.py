@@ -16,6 +16,7 @@ from itertools import pairwise
 import numpy as np
 import scipy
 
+from fowtio.alerts import Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import FowtioError
 from fowtio.study.building.model import build
@@ -23,7 +24,7 @@ from fowtio.study.building.parts import study_modules, study_mooring, study_turb
 from fowtio.study.estimates import Sourced
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_deck import model_parts
-from fowtio.study.turbine.lin_files import LinFiles
+from fowtio.study.turbine.lin_files import LinFiles, motion_alerts
 from fowtio.study.turbine.linearised.additional import (
     additional_damping,
     additional_stiffness,
@@ -34,6 +35,7 @@ from fowtio.study.turbine.linearised.masses import Candidates
 from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import ROUNDING
+from model.conventions import PLATFORM_DOFS
 from model.mooring.system import MooringSystem, mooring_forces
 
 _SURGE, _HEAVE = 0, 2
@@ -49,7 +51,7 @@ _DRAG_NOTE = (
 
 def linearised_floater(
     study: Study, files: Sequence[LinFiles], *, has_volume: bool, adjusts_mass: bool
-) -> tuple[dict[str, Sourced], list[str]]:
+) -> tuple[dict[str, Sourced], list[str | Alert]]:
     """Return values of a study by their keys, and notes on them; none if the files do not tell.
 
     The study must be complete but for the water depth and, unless it `has_volume`, the displaced
@@ -73,10 +75,10 @@ def linearised_floater(
 
 def _values(
     study: Study, files: Sequence[LinFiles], row: LinFiles, has_volume: bool, adjusts_mass: bool
-) -> tuple[dict[str, Sourced], list[str]]:
+) -> tuple[dict[str, Sourced], list[str | Alert]]:
     """Return the results of `linearised_floater` from the files `row`, or raise ValueError."""
     values: dict[str, Sourced] = {}
-    notes: list[str] = []
+    notes: list[str | Alert] = []
     modules = study_modules(study)
     if not has_volume:  # a first guess, which the balance corrects
         platform = modules.elastodyn.structure.platform.mass if modules.elastodyn else 0.0
@@ -113,7 +115,27 @@ def _values(
 
     if not study.parts.hydrodyn:  # which has the additional matrices
         values |= dict(_additional_matrices(both, is_depth_stated and both.has_same_tensions))
-    return values, notes + ([_DRAG_NOTE] if "damping" in values else [])
+        notes += _limits(row, both, has_damping="damping" in values)
+    return values, notes
+
+
+def _limits(row: LinFiles, both: Counterpart, *, has_damping: bool) -> Iterator[str | Alert]:
+    """Yield what the files leave open about AddCLin and AddBLin."""
+    system = both.system
+    if system.body_damping is not None:  # the load inputs of HydroDyn give both
+        return
+    if has_damping:
+        yield _DRAG_NOTE
+        yield from motion_alerts(row, both.model.structure.hub_height)
+    if system.lines == "MoorDyn":
+        yield "AddCLin lacks any springs that are as soft as the lines; LinInputs 2 would give them"
+    if unknown := np.array(PLATFORM_DOFS)[system.free[:6] & ~system.has_known_load].tolist():
+        yield row.warning(
+            "unknown_damping",
+            f"The study lacks any linear damping (AddBLin) in {', '.join(unknown)}, because the"
+            " files in wind do not tell it from the rotor's.",
+            "Give AddBLin, or add a linearisation at 0 m/s or HydroDyn's file.",
+        )
 
 
 def _with_volume(study: Study, volume: float) -> Study:
@@ -152,7 +174,8 @@ def _system(
     linearised = LinearisedTurbine(row, Candidates(known, partial(model_parts, hull)))
     if not linearised.masses.has_study_floater:
         raise ValueError(
-            "the masses in the files are not those of the study's platform and turbine"
+            "the masses in the files are not those of the study's platform and turbine; if the"
+            " hull has ballast or members in HydroDyn's file, add that file"
         )
     if linearised.masses.derivatives.mean_acceleration is None:
         raise ValueError("the files lack the accelerations of their operating point")

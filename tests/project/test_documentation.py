@@ -34,7 +34,7 @@ TUTORIALS = (
     "first_deck",
     "first_fmu",
     "python_round",
-    "without_a_deck",
+    "single_files",
     "code_to_code",
     "own_floater",
     "tower_design",
@@ -53,9 +53,9 @@ NOT_RUN = (
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
 SLOW_COMMANDS = (
-    r"^(loads|statespace|modes main|contour .*--study)",
-    r"^(run (study|spar|lin)/|fmu my_study/oc4_operating)",
-    r"^(bem|linearise|mbc|openfast|tune|validate my_study)",
+    r"^(loads|statespace|contour .*--study)",
+    r"^(run (study|spar)/|fmu my_study/oc4_operating)",
+    r"^(bem|openfast|tune|validate my_study)",
     r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|simulate .*--shutdown)",
 )
 SHORTER = {  # options that are appended to a command; they override those of the page

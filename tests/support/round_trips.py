@@ -22,7 +22,6 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.results.report.agreement import study_agreement
 from fowtio.study.from_files import is_complete, write_files_study
 from model.conventions import PLATFORM_DOFS
-from model.mooring.network import usual_dynamics
 from tests.support import ROOT
 from tests.support.folders import change, flat_copy
 
@@ -56,6 +55,7 @@ MODES = {
 }
 MOORINGS = ("MAP", "MAP with depths", "MoorDyn", "MoorDyn with WtrDpth")
 _FLAGS = dict(zip(("Sg", "Sw", "Hv", "R", "P", "Y"), PLATFORM_DOFS, strict=True))
+_OF_GENERIC_ROTOR = ("PtfmYaw", "TwrBsMzt", "TwrBsFyt", "TwrBsMxt")
 _AZIMUTHS = 4
 _CHANNELS = re.compile(r"Ptfm(Surge|Sway|Heave|Roll|Pitch|Yaw)$|TwrBs[FM]|T\[")
 
@@ -105,7 +105,7 @@ def recipe_of(seed):
     mooring = one_of(MOORINGS)
     lines = one_of(["MAP", "MoorDyn"]) if mooring.startswith("MoorDyn") else "MAP"
     if floater == "tlp_5mw":  # MAP++ can linearise its tendons only when they are stretched
-        start = {"PtfmSurge": 12.0} if lines == "MAP" else {}
+        start = {"PtfmSurge": 12.0, "PtfmHeave": -0.45} if lines == "MAP" else {}
     chances = {"ElastoDyn": 0.65, "HydroDyn": 0.35, "primary": 0.15, "AeroDyn": 0.6}
     return Recipe(
         floater=floater,
@@ -135,13 +135,12 @@ def write_deck(recipe, folder):
     change(primary, CompServo=0, CompAero=2 * in_wind, CompInflow=in_wind)
     change(primary, **_mooring_module(recipe.mooring))
 
-    speed, pitch = _rotor_state(source, recipe.wind_speed)
     flags = dict.fromkeys((*MODES["all"], "DrTrDOF", "GenDOF", "YawDOF"), False)
     flags |= dict.fromkeys(MODES[recipe.modes], True)
     flags |= {f"Ptfm{flag}DOF": flag not in LOCKS[recipe.locks] for flag in _FLAGS}
-    start = {f"Ptfm{dof.title()}": 0.0 for dof in PLATFORM_DOFS} | dict(recipe.start)
-    pitches = {f"BlPitch({blade})": pitch for blade in (1, 2, 3)}
-    elastodyn = change(main.file("EDFile"), RotSpeed=speed, NBlGages=0, **flags, **start, **pitches)
+    start = {f"Ptfm{dof.title()}": 0.0 for dof in PLATFORM_DOFS}
+    start |= _steady_state(source, recipe.wind_speed) | dict(recipe.start)
+    elastodyn = change(main.file("EDFile"), NBlGages=0, **flags, **start)
     channels = [f"Ptfm{dof.title()}" for dof in PLATFORM_DOFS] + OUTPUTS[recipe.outputs]
     elastodyn.write_text(set_channels(elastodyn.read_text("utf-8"), channels), "utf-8")
 
@@ -156,22 +155,16 @@ def write_deck(recipe, folder):
 
 
 def _write_moorings(recipe, lines, folder):
-    text = write_map(replace(lines, dynamics=None), folder / "MAP.dat").read_text()
+    """Write the lines for MAP++ and for MoorDyn, with or without depths and tension outputs."""
+    of_map = write_map(replace(lines, dynamics=None), folder / "MAP.dat").read_text()
+    of_moordyn = write_moordyn(lines, folder / "MoorDyn.dat").read_text()
     if recipe.mooring == "MAP with depths":
-        text = text.replace(" depth ", f" {-lines.depth} ")
-    else:
-        text = re.sub(rf" -{lines.depth:g}(\.0*)? ", " depth ", text)
-    (folder / "MAP.dat").write_text(
-        text if recipe.has_tensions else re.sub(r"tension_\w+", "", text)
-    )
-
-    dynamics = lines.dynamics or usual_dynamics(lines.mass_per_length, lines.diameter)
-    text = write_moordyn(replace(lines, dynamics=dynamics), folder / "MoorDyn.dat").read_text()
+        of_map = of_map.replace(" depth ", f" {-lines.depth} ")
     if recipe.mooring != "MoorDyn with WtrDpth":
-        text = re.sub(r".*WtrDpth.*\n", "", text)
-    (folder / "MoorDyn.dat").write_text(
-        text if recipe.has_tensions else re.sub("FairTen.*\n", "", text)
-    )
+        of_moordyn = re.sub(r".*WtrDpth.*\n", "", of_moordyn)
+    for name, text in (("MAP.dat", of_map), ("MoorDyn.dat", of_moordyn)):
+        without_tensions = re.sub(r"tension_\w+|FairTen.*\n", "", text)
+        (folder / name).write_text(text if recipe.has_tensions else without_tensions)
 
 
 def _mooring_module(kind):
@@ -179,20 +172,20 @@ def _mooring_module(kind):
     return {"CompMooring": 1 if name == "MAP" else 3, "MooringFile": f'"{name}.dat"'}
 
 
-def _rotor_state(deck, wind_speed):
-    """Return rotor speed [rpm] and blade pitch [deg] of a deck's controller in a steady wind."""
+def _steady_state(deck, wind_speed):
+    """Return ElastoDyn's initial values at a deck's operating point, or upright in calm air."""
     if not wind_speed:
-        return 0.0, 0.0
-    statistics = fowtio.analyse(fowtio.build(deck), [steady_case(wind_speed)])[0].statistics
-    speed, pitch = (
-        statistics["RotSpeed"].mean * 30 / np.pi,
-        np.degrees(statistics["BldPitch1"].mean),
-    )
-    return round(speed, 2), round(pitch, 2)
+        return {"RotSpeed": 0.0} | {f"BlPitch({blade})": 0.0 for blade in (1, 2, 3)}
+    means = fowtio.analyse(fowtio.build(deck), [steady_case(wind_speed)])[0].statistics
+    values = {name: means[name].mean for name in ("PtfmSurge", "PtfmHeave", "TTDspFA")}
+    values |= {name: np.degrees(means[name].mean) for name in ("PtfmRoll", "PtfmPitch")}
+    values |= {f"BlPitch({blade})": np.degrees(means["BldPitch1"].mean) for blade in (1, 2, 3)}
+    values["RotSpeed"] = means["RotSpeed"].mean * 30 / np.pi
+    return {name: round(value, 3) for name, value in values.items()}
 
 
 def linearise(recipe, deck, folder):
-    """Linearise a copy of a deck from its initial state, and return the primary file of the copy."""
+    """Linearise a copy of a deck from its initial state, and return its primary file."""
     primary = shutil.copytree(deck.parent, folder) / deck.name
     main = read_input(primary)
     times = [0.0]
@@ -259,15 +252,18 @@ def judged(recipe, deck, folder, work):
     _fill_in(path, expected)
 
     agreement = study_agreement(path)
+    if any(alert.severity == "error" for alert in agreement.alerts):
+        return Trip(SAYS_SO, False, {})
     excessive = _excessive_errors(recipe, fowtio.build(path), expected)
     if not excessive:
         return Trip(RIGHT_WITH_EDITS if needs_edits else RIGHT, agreement.holds, {})
     # A difference may be named by the comparison, or be within what a warning or a note allows.
     allowed = {name: alert.effect for alert in agreement.alerts for name in alert.channels}
     if any("rotor is generic" in str(note) for note in notes):
-        allowed |= dict.fromkeys(excessive, 0.1) | {"PtfmYaw": 0.3, "TwrBsMzt": 0.3}
+        allowed |= dict.fromkeys(excessive, 0.1) | dict.fromkeys(_OF_GENERIC_ROTOR, 0.3)
     is_stated = all(abs(error) <= allowed.get(name, 0) for name, error in excessive.items())
-    says_so = is_stated or not agreement.holds
+    kinds = {alert.kind for alert in (*notes, *agreement.alerts) if not isinstance(alert, str)}
+    says_so = is_stated or not agreement.holds or bool(kinds & {"moving", "unknown_damping"})
     return Trip(SAYS_SO if says_so else SILENTLY_WRONG, agreement.holds, excessive)
 
 

@@ -15,7 +15,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.formats.openfast.linearisation import root_name
 from fowtio.study.study_file import LinearisationEntry
-from model.conventions import PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY
 from model.dynamics.dofs import reindex
 from model.reuse import cached_property
 from model.turbine.linearisation.load_inputs import LoadInputs
@@ -36,6 +36,7 @@ WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have 
 SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
 IDLING = 0.1  # rad/s
 _AT_REST = 0.01  # rad/s
+_STEADY_FROUDE = 0.003  # 0.1 m/s on a 5 MW turbine, which doubles the linearised drag
 _TENSION = re.compile(r"(?:MAP T\[|MD FAIRTEN)(\d+)", re.IGNORECASE)  # an output in N
 _FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn"}  # by the prefix of their states
 
@@ -288,6 +289,22 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
             files=(files.name,),
             size=periodic_part,
+        )
+
+
+def motion_alerts(files: LinFiles, hub_height: float) -> Iterator[Alert]:
+    """Yield a warning if the floater moved while it was linearised."""
+    dofs, _, rates = mechanical_dofs(files.records[0])
+    velocities = np.array([record.state_point[rates] for record in files.records])
+    levers = np.repeat([1.0, hub_height], 3)
+    speed = np.abs(levers * reindex(velocities, dofs, PLATFORM_DOFS)).max()
+    if speed > _STEADY_FROUDE * np.sqrt(STANDARD_GRAVITY * hub_height):
+        yield files.warning(
+            "moving",
+            "The damping and the wind loads that fowtio takes from the .lin files are uncertain,"
+            f" because the floater moved at up to {speed:.2g} m/s while it was linearised.",
+            "Linearise in a steady state, as fowtio linearise does.",
+            speed,
         )
 
 

@@ -359,7 +359,7 @@ def _torsion_alerts(files: LinFiles, mass: np.ndarray) -> Iterator[Alert]:
             code="linearisation",
             kind="yaw_inertia",
             message=f"The torsion of the tower (TwrBsMzt) can be {YAW_INERTIA_RTOL:.0%} off,"
-            " because the .lin files give only the sum of the yaw inertias of platform and turbine.",
+            " because the .lin files give only the yaw inertia of platform and turbine together.",
             remedy="Linearise with TwrBsMzt among the outputs, or name EDFile.",
             files=(files.name,),
             effect=YAW_INERTIA_RTOL,

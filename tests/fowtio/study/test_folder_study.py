@@ -298,7 +298,7 @@ def test_the_controller_is_the_one_that_servodyn_names(linearised_spar, tmp_path
 
 @pytest.mark.extended
 def test_the_spar_s_folder_is_analysed_validated_and_exported(linearised_spar, tmp_path, cli):
-    """These are the steps of docs/tutorials/without_a_deck.md#start-from-your-own-folder."""
+    """These are the steps of docs/how-to/single_files.md#start-from-a-folder."""
     study = tmp_path / "study/study.fowt"
     assert cli("init", study.parent, "--files", linearised_spar).code == 0
     members = "spar 0 0 -120 0 0 -12 9.4 - 0.6 0 0 False\ntop 0 0 -12 0 0 10 6.5 - 0.6 0 0 False\n"

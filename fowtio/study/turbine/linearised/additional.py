@@ -48,6 +48,7 @@ def additional_damping(both: Counterpart) -> np.ndarray:
     critical = 2 * np.sqrt(np.diag(both.of_model.mass)[:6] * _stiffness(both))
     is_significant = np.abs(symmetric) > _LEAST_DAMPING * _scale(critical)
     is_significant[np.diag_indices(6)] &= np.diag(symmetric + both.water.damping[:6, :6]) > 0
+    is_significant[np.diag_indices(6)] &= both.system.has_known_load
     return _significant(symmetric, is_significant, both.system)
 
 

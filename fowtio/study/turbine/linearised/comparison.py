@@ -204,7 +204,8 @@ def _modes(both: Counterpart) -> Iterator[Compared]:
         agrees = abs(of_files - of_study) <= 2 * PERIOD_RTOL * abs(of_study) + of_lines
         if of_lines < 2 * PERIOD_RTOL * abs(of_study) or not agrees:
             yield _compared(PERIOD, dof, _period(of_files), _period(of_study), agrees)
-        yield _damping(dof, mode, mode.share(both.possible_drag[free]))
+        if dof in _TOWER_MODES or system.has_known_load[PLATFORM_DOFS.index(dof)]:
+            yield _damping(dof, mode, mode.share(both.possible_drag[free]))
 
 
 def _period(squared_frequency: float) -> float:

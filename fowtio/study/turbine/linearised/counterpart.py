@@ -223,17 +223,21 @@ class Counterpart:
 
     @property
     def force_uncertainty(self) -> np.ndarray:
-        """The loads (6,) that drag and MoorDyn's segments may add at the operating point."""
+        """The loads (6,) that the files may have beyond the model's at the operating point."""
         system = self.system
-        of_drag = np.abs(self.possible_drag[:6, :6]) @ np.abs(system.velocity[:6])
-        if system.lines != "MoorDyn" or (state := self._mooring_state) is None:
-            return of_drag
-        # An error of the tensions equals that of the largest one, at the distance of a fairlead.
-        assert self.model.mooring is not None
-        mooring = self.model.mooring
-        fairleads = mooring.position[np.array(mooring.point_kind) == "vessel"]
-        lever = np.linalg.norm(fairleads, axis=1).max()
-        return of_drag + TENSION_RTOL * state.fairlead_tension.max() * np.repeat([1.0, lever], 3)
+        loads = np.abs(self.possible_drag[:6, :6]) @ np.abs(system.velocity[:6])
+        # A rotation that is locked at an angle turns the axes of the other accelerations.
+        locked_angle = np.abs(system.turbine.point[3:6] * ~system.free[3:6]).max()
+        if locked_angle and system.acceleration is not None:
+            inertia = np.abs(self.of_model.mass[:6]) @ np.abs(system.acceleration)
+            loads += locked_angle * np.repeat(inertia.reshape(2, 3).max(axis=1), 3)
+        # MoorDyn's segments change the tensions, which act at the distance of a fairlead.
+        mooring, state = self.model.mooring, self._mooring_state
+        if system.lines == "MoorDyn" and mooring is not None and state is not None:
+            fairleads = mooring.position[np.array(mooring.point_kind) == "vessel"]
+            lever = np.linalg.norm(fairleads, axis=1).max()
+            loads += TENSION_RTOL * state.fairlead_tension.max() * np.repeat([1.0, lever], 3)
+        return loads
 
     @cached_property
     def tensions(self) -> dict[int, tuple[float, float]]:

@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import Alert, severity_of
 from fowtio.analysis.model import Model
-from fowtio.study.turbine.lin_files import FAST7, LinFiles
+from fowtio.study.turbine.lin_files import FAST7, LinFiles, motion_alerts
 from fowtio.study.turbine.linearised.damping import SplitDamping
 from fowtio.study.turbine.linearised.masses import SURGE_AND_PITCH, SplitMasses
 from fowtio.study.turbine.structure import Below
@@ -60,6 +60,7 @@ class OperatingLoads:
             force[:6] = constant_load[:6]
             return _SteadyLoads(force, thrust=0.0, torque=0.0)
 
+        self.alerts.extend(motion_alerts(self.files, self.masses.known.structure.hub_height))
         balanced = self._balanced_components()
         thrust = self._mean_thrust(balanced)
         torque = self._mean_torque(thrust, balanced)

@@ -35,8 +35,10 @@ class LinearisedSystem:
         The turbine as the study has it, at the operating point of the files.
     support : ConstantMatrices
         What remains of the files without their own turbine.
-    free, has_known_load : (dofs,), (6,) array of bool
-        What was linearised, and the platform motions in which the turbine's mean load is certain.
+    free : (dofs,) array of bool
+        What was linearised.
+    has_known_load : (6,) array of bool
+        The platform motions in which the files tell the turbine's loads from the support's.
     derivatives : (dofs, 2 dofs) array
         Of the accelerations, by the displacements and then by the velocities.
     velocity, acceleration : (dofs,) array
