@@ -43,6 +43,7 @@ STUDY = """--- FOWTIO STUDY FILE ---
 Equivalent linearisations
 {floater}"MAP.dat" MooringFile
 "ElastoDyn.dat" EDFile
+matrices TurbineModel
 --- LINEARISATIONS ---
 WindSpeed LinFiles
 0 "main.1.lin"
@@ -144,8 +145,16 @@ def test_subdyns_states_give_the_tower_its_frequency(tmp_path):
     assert frequencies("0 HullModes\n")["tower_fa1"] > 1.1 * fore_aft
 
 
-def test_a_rotation_that_was_locked_at_an_angle_is_refused_by_name(study, tmp_path):
-    shutil.copytree(study("oc4", "P").parent, tmp_path, dirs_exist_ok=True)
-    edit(tmp_path / "ElastoDyn.dat", PtfmPitch=2)
-    with pytest.raises(fowtio.FowtioError, match="PtfmPitch 0"):
-        fowtio.build(tmp_path / "study.fowt")
+@pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
+@pytest.mark.parametrize(
+    ("locked", "start"), [("P", {"PtfmPitch": 3}), ("", {"PtfmPitch": 5, "TTDspFA": 0.4})]
+)
+def test_the_state_of_the_linearisation_changes_no_result(study, locked, start, tmp_path):
+    """The tolerances are those of locked motions."""
+    deck = copy_deck(tmp_path, "spar", locked)
+    edit(tmp_path / "ElastoDyn.dat", **start)
+    linearise(deck)
+    frequencies, stds, _ = figures(write_study(tmp_path, "spar"))
+    at_rest = figures(study("spar", ""))
+    assert frequencies == pytest.approx(at_rest[0], rel=0.01)
+    assert stds == pytest.approx(at_rest[1], rel=0.03)

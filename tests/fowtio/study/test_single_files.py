@@ -227,7 +227,7 @@ def test_unknown_dampers_are_estimated(study, oc4):
 def test_another_floater_than_the_linearised_one_is_reported(study):
     assert not warnings_of(fowtio.build(study(FLOATER, WHOLE)))
     stiffer = fowtio.build(study(FLOATER | {"AddCLin": "0 0 0 0 0 1e8"}, WHOLE))
-    assert "another stiffness: in yaw" in warnings_of(stiffer)
+    assert "the period of yaw" in warnings_of(stiffer)
 
 
 @pytest.mark.extended
