@@ -171,8 +171,9 @@ def _steady_table(model: Model, case: LoadCase, time: np.ndarray) -> UniformWind
 def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadCase:
     """Return the conditions before an event: a load case without its turbulence.
 
-    Without a load case the water is still. The air is then calm in a release, and other events
-    have the wind of the study's first load case in operation.
+    Without a load case the water is still. The air is then calm in a release, whose rotor turns
+    if it does in the study's first load case without wind. Other events have the wind of the
+    study's first load case in operation.
 
     Raises
     ------
@@ -191,6 +192,9 @@ def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadC
             case = replace(
                 operating[0], name=case.name, sea=still_water, more_seas=(), current=None
             )
+        elif calm := [c for c in cases if not c.wind_speed]:
+            parked = calm[0].parked
+            case = replace(case, parked=parked if parked and parked.rotor_speed else None)
 
     if isinstance(event, UniformWind):
         wind = event.table(model, case)

@@ -171,7 +171,9 @@ def _signals_at_rest(
     The turbine's own channels replace those signals that vary.
     """
     means = dict.fromkeys(ROTOR_SIGNALS, 0.0)
-    means["blade_pitch"] = (operation.parked or model.standstill).blade_pitch
+    parked = operation.parked or model.standstill
+    means["blade_pitch"] = parked.blade_pitch
+    means["rotor_speed"] = parked.rotor_speed
     if operation.wind_speed and not turbine.stalls:
         del means["rotor_thrust"]
     return means

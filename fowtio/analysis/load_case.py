@@ -78,14 +78,14 @@ class LoadCase:
     Attributes
     ----------
     wind_speed : float
-        Mean at hub height [m/s]; 0 is calm, with the turbine parked.
+        Mean at hub height [m/s]; 0 is calm air, in which the turbine does not operate.
     turbulence : str, float or None
         IEC class such as "B", or "ETM-B" for the extreme turbulence model; intensity as a
         fraction; None in steady wind.
     more_seas : tuple of SeaState
         Further seas at the same time, such as swell.
     parked : Parked or None
-        None for a turbine in operation.
+        None for a turbine in operation, or in calm air for the model's rotor at `standstill`.
     current : Current or None
         Steady current; None for that of the deck.
     wind_heading : float
@@ -168,7 +168,7 @@ class LoadCase:
 def point_label(speed: float, parked: Parked | None = None) -> str:
     """Return the label of the operating point at a wind speed [m/s]."""
     if not speed:
-        return "parked, no wind"
+        return f"{rotor_label(parked) if parked and parked.rotor_speed else 'parked'}, no wind"
     return f"{speed:.4g} m/s" + (f", {parked_label(parked)}" if parked else "")
 
 
@@ -183,10 +183,17 @@ def water_labels(operation: Operation, deck_current: Current | None = None) -> l
     return labels
 
 
+def rotor_label(parked: Parked) -> str:
+    """Return whether a rotor is locked, idles or has a fixed speed."""
+    if parked.rotor_speed:
+        return f"turning at {parked.rotor_speed * 30 / np.pi:.3g} rpm"
+    return "idling" if parked.idling else "parked"
+
+
 def parked_label(parked: Parked) -> str:
-    """Return whether a rotor is locked or idles, and its yaw error."""
+    """Return the `rotor_label` with the yaw error."""
     error = np.degrees(parked.yaw_error)
-    name = "idling" if parked.idling else "parked"
+    name = rotor_label(parked)
     return f"{name}, yaw error {error:.3g}°".replace("-", "−") if error else name
 
 

@@ -35,7 +35,7 @@ def locked_rotors(point: OperatingPoint) -> list[Parked]:
     """
     turbine = point.system.linear_turbine
     parked = point.operation.parked
-    if parked is None or turbine.turbulence is None or turbine.idling:
+    if parked is None or turbine.turbulence is None or parked.turns:
         return []
     if (blade := turbine.least_damped_blade) is None:
         return []

@@ -115,7 +115,8 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     # The wind loads and the periodic loads of blade elements depend on the heel of each floater.
     kind = turbine_kind(model, case.operation)
     if kind and kind.rotor == "parked":
-        if case.wind_speed or (case.parked or model.standstill).azimuth is None:
+        parked = case.parked or model.standstill
+        if case.wind_speed or parked.rotor_speed or parked.azimuth is None:
             return False
     elif is_aeroelastic(model, case.operation):
         return False

@@ -122,7 +122,7 @@ def chosen_cases(
         )
     source = source_of(model)
     if given is None:
-        given = LoadCases(source.study.cases if source else ())
+        given = LoadCases(source.study_cases if source else ())
     chosen = LoadCases(selected(given, design_cases) if design_cases else given)
     chosen.alerts = given.alerts
     return chosen

@@ -426,6 +426,8 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         # OpenFAST refuses a negative start, but lets an idling rotor turn backwards from rest.
         "RotSpeed": f"{max(0.0, point.turbine.rotor_speed) * 30 / np.pi:.2f}",
     }
+    if parked is not None and parked.rotor_speed:  # it is no mere start, and needs all digits
+        values["RotSpeed"] = f"{parked.rotor_speed * 30 / np.pi:.7g}"
     if parked is not None:
         values["AzimB1Up"] = "0"
         values["Azimuth"] = f"{_degrees(parked.azimuth or 0.0) % 360:.2f}"

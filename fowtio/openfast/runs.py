@@ -606,6 +606,8 @@ def _description(run: Run, deck: Deck) -> str:
     """Return a text of all inputs of a run, which tells whether its existing output is current."""
     case = run.case
     wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
+    # Stored runs of a rotor without a fixed speed have no such field, and must remain current.
+    wind_text = str(wind).replace(", rotor_speed=0.0)", ")")
     seas = "; ".join(repr(sea) for sea in case.seas)
     options = "".join(f"{name} {free}\n" for name, free in run.switches)
     if run.intensity and run.grid_points != GRID_POINTS:
@@ -619,7 +621,7 @@ def _description(run: Run, deck: Deck) -> str:
     if run.event is not None:
         options += f"event at {run.transient:g} s: {run.uniform_wind or run.event}\n"
     return (
-        f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
+        f"sea {seas}\nwind {wind_text}\nseed {run.seed}\nduration {run.duration:g} s\n"
         f"period {run.period:g} s\nstep {run.step:g} s\n"
         f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {deck_checksum(deck)}\n{options}"
     )

@@ -108,7 +108,8 @@ def strongest_headings(wave_spectrum: np.ndarray) -> list[int]:
 
 def conditions_label(case: LoadCase) -> str:
     """Return the sea, the wind, the current and the water level of a load case in one line."""
-    wind = "no wind, parked"
+    turns = case.parked is not None and case.parked.rotor_speed != 0
+    wind = point_label(0.0, case.parked) if turns else "no wind, parked"
     if case.wind_speed:
         wind = f"wind {point_label(case.wind_speed, case.parked)}, {_turbulence(case)}"
     seas = " and ".join(map(sea_label, case.seas))
@@ -173,7 +174,8 @@ def _conditions(case: LoadCase, model: Model) -> dict[str, object]:
     # The rarer conditions share one column, which most studies do not need.
     operation = case.operation
     angles = {"wind direction": operation.wind_heading, "yaw error": operation.yaw_error}
-    further = [parked_label(case.parked)] if case.parked and case.wind_speed else []
+    parked = case.parked
+    further = [parked_label(parked)] if parked and (case.wind_speed or parked.rotor_speed) else []
     further += (f"{name} {np.degrees(angle):.3g}°" for name, angle in angles.items() if angle)
     further += water_labels(operation, model.current)
     if further:

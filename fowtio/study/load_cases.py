@@ -153,7 +153,7 @@ _COLUMNS = (
         "WindSpeed",
         "wind_speed",
         number("m/s", minimum=0),
-        "mean wind speed at hub height; 0: parked",
+        "mean wind speed at hub height; 0: calm air",
         0.0,
     ),
     Value(
@@ -238,8 +238,8 @@ _LOAD_CASE = (
         "BladePitch",
         "blade_pitch",
         number("deg"),
-        "of a parked or idling turbine. Without wind, the rotor keeps the pitch and the azimuth of"
-        " the deck, unless the row gives BladePitch, Azimuth or YawError",
+        "of a parked or idling turbine. Without wind, the rotor is as in the deck, unless the row"
+        " gives BladePitch, Azimuth, RotSpeed or YawError",
         np.pi / 2,
     ),
     Value(
@@ -248,6 +248,13 @@ _LOAD_CASE = (
         number("deg"),
         "of blade 1 of a parked turbine, from the top; -: any",
         None,
+    ),
+    Value(
+        "RotSpeed",
+        "rotor_speed",
+        number("rpm", minimum=0),
+        "fixed speed of a rotor that is parked or has no wind",
+        0.0,
     ),
     Value(
         "Current",
@@ -348,6 +355,8 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
     else:
         row["turbine"] = "idling" if case.parked.idling else "parked"
         row |= {key: getattr(case.parked, key) for key in _PARKED}
+        if case.parked.rotor_speed:
+            row["rotor_speed"] = case.parked.rotor_speed
     if case.current is not None:
         current = as_sub_surface(case.current)
         row["current"] = STILL if current.still else current.sub_surface
@@ -413,16 +422,19 @@ def _row_current(row: dict[str, Any]) -> Current | None:
 def _row_parked(row: dict[str, Any], wind_speed: float, given: set[str]) -> Parked | None:
     """Return the parked or idling rotor of a row, or None in operation.
 
-    In calm air, None leaves the rotor as it stands in the deck. `given` has the keys of the cells
+    In calm air, None leaves the rotor as it is in the deck. `given` has the keys of the cells
     that are not blank.
     """
     stopped = row["turbine"] != "operating"
-    parked = Parked(idling=row["turbine"] == "idling", **{key: row[key] for key in _PARKED})
+    position = {key: row[key] for key in _PARKED}
+    parked = Parked(idling=row["turbine"] == "idling", rotor_speed=row["rotor_speed"], **position)
     if wind_speed > 0:
+        if parked.rotor_speed and not stopped:
+            raise ValueError("in wind, RotSpeed needs the Turbine parked")
         return parked if stopped else None
-    # In calm air, only a yaw error, a blade pitch or an azimuth in the row overrides the deck.
+    # In calm air, only a yaw error, a blade pitch, an azimuth or a speed overrides the deck.
     yawed = stopped and row["yaw_error"] != 0
-    return parked if yawed or given & {"blade_pitch", "azimuth"} else None
+    return parked if yawed or given & {"blade_pitch", "azimuth", "rotor_speed"} else None
 
 
 def _row_shutdown(row: dict[str, Any]) -> Shutdown | None:

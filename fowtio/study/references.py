@@ -155,6 +155,9 @@ class DecayReference(RecordSetup):
     )
     blade_pitch: float = entry("BladePitch", number("deg"), "if parked or idling", np.pi / 2)
     azimuth: float | None = entry("Azimuth", number("deg"), "of blade 1, if parked; -: any", None)
+    rotor_speed: float | None = entry(
+        "RotSpeed", number("rpm", minimum=0), "as in table LOAD CASES; -: as in the deck", None
+    )
     wind_heading: float = entry("WindDir", number("deg"), "as in table LOAD CASES", 0.0)
     yaw_error: float = entry("YawError", number("deg"), "as in table LOAD CASES", 0.0)
     shear: float | None = entry(

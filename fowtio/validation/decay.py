@@ -17,6 +17,7 @@ from fowtio.formats.series.channels import NOTE, ChannelFinding
 from fowtio.formats.series.record import read_record
 from fowtio.progress import log
 from fowtio.study.building.source import source_of
+from fowtio.study.deck_case import turning_rotor
 from fowtio.study.references import DecayReference
 from fowtio.validation.criteria import DECAY, Check
 from fowtio.validation.results import Case, as_flag, verdict_of
@@ -216,16 +217,20 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
 def decay_case(reference: DecayReference, model: Model) -> LoadCase:
     """Return the still water, the steady wind and the state of the rotor of a decay test."""
     case = steady_case(reference.wind_speed)
-    if not reference.wind_speed:
-        return case
-    case = replace(case, wind_heading=reference.wind_heading, shear=reference.shear)
     deck = source.deck if (source := source_of(model)) else None
+    if not reference.wind_speed:
+        rotor = turning_rotor(deck) if deck else None
+        if reference.rotor_speed is not None:
+            rotor = replace(model.standstill, rotor_speed=reference.rotor_speed)
+        return replace(case, name=point_label(0.0, rotor), parked=rotor)
+    case = replace(case, wind_heading=reference.wind_heading, shear=reference.shear)
     if reference.turbine in ("parked", "idling"):
         parked = Parked(
             yaw_error=reference.yaw_error,
             blade_pitch=reference.blade_pitch,
             azimuth=reference.azimuth,
-            idling=reference.turbine == "idling",
+            idling=reference.turbine == "idling" and not reference.rotor_speed,
+            rotor_speed=reference.rotor_speed or 0.0,
         )
     elif reference.turbine is None and deck is not None and deck.condition.is_stopped:
         parked = deck.condition.parked(reference.yaw_error)

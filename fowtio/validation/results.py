@@ -395,6 +395,8 @@ class Validation:
         Reference period of the predicted extremes [s].
     alerts : tuple of Alert
         Errors and warnings about the predicted response.
+    deck_warnings : tuple of Alert
+        What the model lacks of the deck that made the records; each is a possible cause.
     differences : tuple of LocatedDifference
         The channels beyond their tolerances.
     search : CauseSearch or None
@@ -421,6 +423,7 @@ class Validation:
     findings: tuple[ChannelFinding, ...]
     prediction_duration: float
     alerts: tuple[Alert, ...] = ()
+    deck_warnings: tuple[Alert, ...] = ()
     differences: tuple[LocatedDifference, ...] = ()
     search: CauseSearch | None = None
     tables: tuple[Table, ...] = ()

@@ -32,6 +32,7 @@ from fowtio.study.study_file import Study, load
 from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.causes.search import with_causes
 from fowtio.validation.decay import DecayComparison, compare_decay, decay_case
+from fowtio.validation.deck_warnings import deck_warnings
 from fowtio.validation.differences import Compared
 from fowtio.validation.groups import GroupVerdict, case_line, group_verdicts
 from fowtio.validation.inference.study import InferredCase, infer_study
@@ -145,7 +146,11 @@ class StudyValidation:
         )
         of_cases = (alert for comparison in self.comparisons for alert in comparison.alerts)
         unmeasured = (alert for alert in (*alerts, *of_cases) if not self._measures(alert))
-        return tuple(by_severity([*left_out, *unmeasured]))
+        # The model's own deck may have the same inputs as that of a record.
+        given = {(alert.code, alert.kind) for alert in alerts}
+        of_decks = (a for c in self.comparisons for a in c.deck_warnings)
+        further = dict.fromkeys(a for a in of_decks if (a.code, a.kind) not in given)
+        return tuple(by_severity([*left_out, *unmeasured, *further]))
 
     def _measures(self, alert: Alert) -> bool:
         """Whether a warning only estimates an error of σ or DEL that the records have shown.
@@ -338,7 +343,9 @@ def _compare_row(
         others = operating_points, replace(row, files=files, wind_fields=fields)
         outcomes = _compare_row(others, quadratic_drag)
         return [NotCompared((row.files[seed],), error), *outcomes]
-    return [comparison]
+    case = operating_points.named_case(row.case)
+    warnings = deck_warnings(operating_points.model, case, comparison)
+    return [replace(comparison, deck_warnings=warnings)]
 
 
 def _faulty_seed(error: FowtioError, files: tuple[Path, ...]) -> int | None:

@@ -57,7 +57,7 @@ def aeroelastic_turbine(
         dof for dof in structure.rotor_dofs if model.dofs == ALL_DOFS or dof in model.dofs
     ]
     extras = model.options.extras
-    locked_azimuth = None if parked is None or idling else parked.azimuth
+    locked_azimuth = None if parked is None or idling or parked.rotor_speed else parked.azimuth
     kinematics = Kinematics(
         structure,
         (*model.tower_modes, *rotor_dofs),

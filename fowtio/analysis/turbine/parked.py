@@ -1,4 +1,4 @@
-"""The turbine with its rotor parked or idling."""
+"""The turbine whose rotor is locked, idles, or turns at a fixed speed without power."""
 
 from __future__ import annotations
 
@@ -7,15 +7,17 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.load_case import Operation
+from fowtio.alerts import WARNING, Alert, note
+from fowtio.analysis.load_case import Operation, rotor_label
 from fowtio.analysis.model import NAME_ELASTODYN, Model, TurbineKind
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from model.dynamics.settings import Settings
+from model.turbine.aero.performance import at_rotor_speed, head_spin_inertia
 
 _HIGHEST_RATIO = 2.0  # tip-speed ratio of an idling rotor, whose induction is neglected
+_FEATHERED = np.pi / 4  # blades at a larger pitch stall, and have little induction at any speed
 _NO_WIND_LOADS = Alert(
     severity=WARNING,
     code="wind",
@@ -55,23 +57,35 @@ def _at_position(
 
     `position` holds the mean displacements by DOF and, if the rotor idles, its speed [rad/s].
     """
+    parked = operation.parked or model.standstill
     top_speed = _HIGHEST_RATIO * operation.wind_speed / (model.rotor.diameter / 2)
+    is_fast = abs(parked.rotor_speed) > top_speed > 0
+    if is_fast and abs(parked.blade_pitch) < _FEATHERED:
+        raise ModelError(
+            f"a rotor {rotor_label(parked)} with a blade pitch of"
+            f" {np.degrees(parked.blade_pitch):.3g}° operates in a wind of"
+            f" {operation.wind_speed:g} m/s; a parked one must be slower, or have feathered blades"
+        )
+    idling_speed = float(np.clip(position.get("rotor_speed", 0.0), -top_speed, top_speed))
     rotor_state = {
-        "rotor_speed": float(np.clip(position.get("rotor_speed", 0.0), -top_speed, top_speed)),
-        "blade_pitch": (operation.parked or model.standstill).blade_pitch,
+        "rotor_speed": parked.rotor_speed or idling_speed,
+        "blade_pitch": parked.blade_pitch,
     }
     turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor_state})
-    note: str | Alert = "in calm air, the turbine is parked and has no aerodynamic loads or damping"
+    state = rotor_label(parked) if parked.rotor_speed else "parked"
+    remark: str | Alert = (
+        f"in calm air, the turbine is {state} and has no aerodynamic loads or damping"
+    )
     if turbine.air is not None:
         aerodynamics = turbine.air.aerodynamics
         source = "the generic rotor" if aerodynamics.is_generic else "AeroDyn's polars"
         parts = "blades and tower" if aerodynamics.tower else "the blades, but not on the tower"
-        note = f"the wind loads of the parked turbine come from {source}, and act on {parts}"
+        remark = f"the wind loads of the parked turbine come from {source}, and act on {parts}"
     elif operation.wind_speed:
-        note = _NO_WIND_LOADS
+        remark = _NO_WIND_LOADS
     return TurbinePoint(
         matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
-        notes=(note,),
+        notes=(remark,),
         mounted=turbine,
         linearise_at=partial(_at_position, model, operation, settings),
     )
@@ -90,4 +104,26 @@ def _in_calm_air(model: Model, operation: Operation, settings: Settings) -> Turb
         )
     point = table.at(model, calm, settings)
     matrices = replace(point.matrices, wind_speed=operation.wind_speed)
-    return replace(point, matrices=matrices, notes=(*point.notes, _NO_WIND_LOADS))
+    notes = (*point.notes, _NO_WIND_LOADS) if operation.wind_speed else point.notes
+    if operation.parked and operation.parked.rotor_speed:
+        matrices = at_rotor_speed(matrices, model.structure, operation.parked.rotor_speed)
+        notes = (*notes, _rotor_inertia_alert(model, point))
+    return replace(point, matrices=matrices, notes=notes)
+
+
+def _rotor_inertia_alert(model: Model, point: TurbinePoint) -> Alert:
+    """Say where the inertia of a turning rotor comes from; only the roll determines it."""
+    inertia = head_spin_inertia(model.structure)
+    text = (
+        f"The gyroscopic moment is that of a rotor inertia of {inertia:.3g} kg m², as inferred"
+        " from the linearised mass matrix"
+    )
+    if "roll" not in point.locked:
+        return note(text, kind="rotor_inertia")
+    return Alert(
+        severity=WARNING,
+        code="missing_motions",
+        kind="rotor_inertia",
+        message=f"The coupling of pitch and yaw can be wrong. {text}, which lacks the roll.",
+        remedy=f"Linearise with a free roll, or {NAME_ELASTODYN}.",
+    )

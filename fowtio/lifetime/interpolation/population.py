@@ -162,6 +162,7 @@ def _other_coordinates(case: LoadCase) -> list[float]:
         case.shear or 0.0,
         *(float(value or 0.0) for value in (parked.yaw_error, parked.blade_pitch, parked.azimuth)),
         case.parked is not None and not parked.idling,  # a locked rotor
+        parked.rotor_speed,
         case.sea.gamma or 0.0,
         1 / (1 + case.sea.spreading) if case.sea.spreading else 0.0,  # 0 is long-crested
     ]

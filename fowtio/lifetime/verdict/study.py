@@ -315,7 +315,7 @@ def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], 
         return given.model, given.cases, given.settings
     if (source := source_of(given)) is None:
         return given, (), Settings()
-    return given, source.study.cases, source.study.settings
+    return given, source.study_cases, source.study.settings
 
 
 def _analyse(

@@ -84,6 +84,13 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
         )
 
 
+def deck_run_alerts(model: Model, case: LoadCase, inputs: Sequence[Entry]) -> Iterator[Alert]:
+    """Yield alerts on the ignored `inputs` of a deck whose simulation a load case repeats."""
+    if source := source_of(model):
+        parts = _parts(model, source, case, repeats_deck=True)
+        yield from entry_alerts(inputs, dict.fromkeys(parts, (case.name,)))
+
+
 def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) -> Iterator[Alert]:
     """Yield alerts on ignored inputs: a warning per effect, and a note per module for minor ones.
 
@@ -150,16 +157,15 @@ def _listed(entries: Sequence[Entry]) -> str:
     return "; ".join(texts)
 
 
-def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
+def _parts(model: Model, source: Source, case: LoadCase, *, repeats_deck: bool = False) -> set[str]:
     """Return the parts of the model (keys of `PARTS`) that a load case uses.
 
     Each OpenFAST input belongs to such a part, and causes an alert only if that part is in use.
     `PARTS` says in words when each part applies; the functions below have these conditions as code.
     """
-    # The load case that repeats the deck's own simulation is named "deck".
-    is_deck_case = case.name == "deck" and any(
-        case.name == known.name for known in source.load_cases
-    )
+    # In a study, the load case that repeats the deck's own simulation is named "deck".
+    is_named = case.name == "deck" and any(case.name == known.name for known in source.load_cases)
+    is_deck_case = repeats_deck or is_named
     used = {
         "always": True,
         "dofs": not source.study.dofs,
@@ -193,7 +199,8 @@ def _structural_parts(model: Model, case: LoadCase) -> dict[str, bool]:
     # A rotor mode is free if the model has one of its DOFs, whose names begin with the mode's.
     dofs = [d for d in model.structure.rotor_dofs if model.dofs == ALL_DOFS or d in model.dofs]
     is_free = {m: aeroelastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
-    turning = case.wind_speed > 0 and (case.parked is None or case.parked.idling)
+    turns_in_wind = case.wind_speed > 0 and (case.parked is None or case.parked.idling)
+    turning = turns_in_wind or (case.parked is not None and case.parked.rotor_speed != 0)
     return {
         "structure": from_structure,
         "elastic blades": any(is_free[mode] for mode in BLADE_MODES),

@@ -50,7 +50,7 @@ from fowtio.study.building.parts import (
 )
 from fowtio.study.building.source import Source, source_of, why_no_excitation
 from fowtio.study.completeness import still_water_alerts
-from fowtio.study.deck_case import deck_load_case
+from fowtio.study.deck_case import deck_load_case, with_deck_rotor
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.read import with_turbine
@@ -269,7 +269,7 @@ def _load_cases(
     """
     notes: list[str | Alert] = [*study.alerts]
     if study.cases:
-        cases = study.cases
+        cases = with_deck_rotor(study.cases, deck) if deck else study.cases
     elif deck is not None:
         case, alerts = deck_load_case(deck, model.can_operate, waves=waves)
         cases = (case,)
@@ -352,9 +352,8 @@ def _of_single_files(study: Study, turbine: KnownTurbine) -> dict[str, Any]:
 def _of_deck(deck: Deck) -> dict[str, Any]:
     """Return the arguments of `Model` that a deck adds to those of its modules."""
     # The position of the rotor at standstill
-    standstill = replace(
-        deck.condition.parked(), azimuth=deck.condition.azimuth or 0.0, idling=False
-    )
+    azimuth = deck.condition.azimuth or 0.0
+    standstill = replace(deck.condition.parked(), azimuth=azimuth, idling=False, rotor_speed=0.0)
     return {
         "standstill": standstill,
         "air_density": deck.air_density,

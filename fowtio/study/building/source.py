@@ -64,6 +64,11 @@ class Source:
     __repr__ = brief_repr
 
     @property
+    def study_cases(self) -> tuple[LoadCase, ...]:
+        """The `load_cases` if the study gives them; empty if it has none."""
+        return self.load_cases if self.study.cases else ()
+
+    @property
     def obstacles(self) -> str:
         """Why the deck cannot operate in wind; empty if it can, or the study gives the turbine."""
         operates = self.original.controller is not None or self.original.wind_speeds

@@ -204,9 +204,10 @@ def other_states(case: LoadCase, known: Collection[str]) -> Iterator[StudyChange
         changed = replace(case, sea=replace(case.sea, spreading=spreading))
         yield _in_row("wave spreading", f"Spreading {spreading or '-'}", changed, fitted=0)
     if "rotor state" not in known and case.wind_speed and case.parked is not None:
-        parked = replace(case.parked, idling=not case.parked.idling, azimuth=None)
+        parked = replace(case.parked, idling=not case.parked.idling, azimuth=None, rotor_speed=0.0)
         cells = f"Turbine {'idling' if parked.idling else 'parked'}"
         cells += "" if case.parked.azimuth is None else ", Azimuth -"
+        cells += ", RotSpeed -" if case.parked.rotor_speed else ""
         yield _in_row("rotor state", cells, replace(case, parked=parked), fitted=0)
 
 

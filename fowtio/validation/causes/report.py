@@ -55,8 +55,17 @@ def causes_table(comparisons: Sequence[Validation]) -> Table | None:
 
 def _without_change(comparison: Validation) -> str:
     """Return what is known of the cause of a failure that no change of the study mends."""
-    loads = differing_loads(comparison)
-    return f"the {' and the '.join(loads)} of the model" if loads else UNEXPLAINED
+    if loads := differing_loads(comparison):
+        return f"the {' and the '.join(loads)} of the model"
+    subjects = _warned_of([comparison])
+    return f"possibly the deck; see the warnings on {subjects}" if subjects else UNEXPLAINED
+
+
+def _warned_of(comparisons: Sequence[Validation]) -> str:
+    """Return the subjects of the warnings about the decks of the records, such as an input."""
+    alerts = (alert for comparison in comparisons for alert in comparison.deck_warnings)
+    kinds = (a.kind.replace("_", " ") if a.kind.islower() else a.kind for a in alerts)
+    return ", ".join(dict.fromkeys(kinds))
 
 
 def _finding(cause: Cause) -> str:
@@ -166,6 +175,10 @@ def summary(comparisons: Sequence[Validation]) -> list[str]:
     if unexplained:
         titles = first_few(comparison.title for comparison in unexplained)
         sentences.append(f"No cause was established for {titles}.")
+    if subjects := _warned_of(unexplained):
+        sentences.append(
+            f"A possible cause is what the model lacks of the deck; see the warnings on {subjects}."
+        )
     if leads := dict.fromkeys(cause.subject for c in unexplained for cause in c.causes):
         sentences.append(
             f"However, fewer checks fail after a change of the {first_few(leads)}; see the table"

@@ -138,6 +138,8 @@ class RecordConditions:
         None while they are unknown.
     parked : Parked or None
         None in operation. Its yaw error follows from the wind and `nacelle_yaw` [rad].
+    turning_deck : bool
+        Whether the model's deck turns its rotor in calm air, so that a row must state one at rest.
     current : Current or None
         None for that of the model.
     probe, wind_height : (float, float), float or None
@@ -164,6 +166,7 @@ class RecordConditions:
     wind: WindOfRecord | None
     parked: Parked | None
     nacelle_yaw: float | None
+    turning_deck: bool = False
     current: Current | None = None
     probe: tuple[float, float] = (0.0, 0.0)
     wind_height: float | None = None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from hashlib import sha256
@@ -15,6 +16,8 @@ from fowtio.errors import ModelError
 from fowtio.formats.deck.turbine.condition import FEATHERED
 from fowtio.formats.series.channels import ROTOR_WIND, WAVE, WIND, WIND_Y
 from fowtio.formats.series.record import MIN_SAMPLES, PLATFORM, Record
+from fowtio.study.building.source import source_of
+from fowtio.study.deck_case import turning_rotor
 from fowtio.validation.inference.conditions import (
     ASSUMED,
     CHANNELS,
@@ -52,6 +55,8 @@ _USUAL_RELEASE = {  # m and rad
 }
 _SMALLEST_RELEASE = 0.05  # of the usual one
 _CLEAR_RELEASE = 0.9  # the same in wind, or beside another release
+_MODULES = re.compile(r"linked with(.*?)(?:Description from|$)", re.DOTALL)
+_WIND_LOADS = re.compile("Aero|ExtLoads|ExternalInflow|OpenFOAM")
 
 Channels = Mapping[str, np.ndarray]
 
@@ -84,9 +89,6 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
     sea = _infer_sea(settled, record.step, model, origins)
     is_calm = wind is not None and not wind.speed
     released = _released(record.values, model) if is_calm else ""  # the channel of a free decay
-    remarks = []
-    if is_calm and _is_turning(settled):
-        remarks.append("The rotor turns in calm air, whereas that of the model stands still.")
     if sea is None and released:
         sea = SeaOfRecord()  # still water
         origins["waves"] = ASSUMED
@@ -101,12 +103,12 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
         wind=wind,
         parked=_infer_parked(settled, record.step, wind, model, origins),
         nacelle_yaw=_whole_degrees(settled["NacYaw"].mean()) if "NacYaw" in settled else None,
+        turning_deck=_deck_rotor(model) is not None,
         released=released,
         displaced=_displaced(record.values, model),
         discard=float(discard),
         duration=float(end - start),
         origins=origins,
-        remarks=tuple(remarks),
         excitation=_digest(varying or record.values.values()),
         response=_digest(record.values.values()),
     )
@@ -118,6 +120,17 @@ def _digest(channels: Iterable[np.ndarray]) -> str:
 
 def _whole_degrees(angle: float) -> float:
     return float(np.radians(round(np.degrees(angle))))
+
+
+def _deck_rotor(model: Model) -> Parked | None:
+    source = source_of(model)
+    return turning_rotor(source.deck) if source and source.deck else None
+
+
+def _lacks_aerodynamics(record: Record) -> bool:
+    """Whether OpenFAST has listed its active modules in a record, and none has wind loads."""
+    modules = _MODULES.search(record.description)
+    return bool(modules and "ElastoDyn" in modules[1] and not _WIND_LOADS.search(modules[1]))
 
 
 def _require_stationary(channels: Channels, step: float) -> None:
@@ -141,6 +154,8 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     origins["wind"] = CHANNELS if WIND in channels else ASSUMED
     origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
     origins["wind shear"] = ASSUMED
+    if _lacks_aerodynamics(record):  # no wind acts, even if one is recorded or the rotor turns
+        return WindOfRecord()
     if WIND not in channels:
         # Without the channel, the air is taken as calm unless something else shows a wind.
         is_heeled = np.mean(channels.get("PtfmPitch", 0.0)) > _HEELED
@@ -246,12 +261,18 @@ def _infer_parked(
         return None
 
     parked = Parked() if wind.speed else model.standstill
+    if speed is None and not wind.speed:
+        parked = _deck_rotor(model) or parked
     if pitch is not None:
         parked = replace(parked, blade_pitch=_whole_degrees(pitch.mean()))
     # The integral of the rotor speed is the angle through which the rotor has turned.
     if speed is not None and np.ptp(np.cumsum(speed)) * step > _LOCKED:
+        # Without wind a rotor keeps its speed, which is rounded so that all seeds have the same.
+        rpm = round(float(speed.mean()) * 30 / np.pi, 1)
+        if rpm > 0 and (not wind.speed or not np.ptp(speed)):
+            return replace(parked, rotor_speed=rpm * np.pi / 30, azimuth=None)
         return replace(parked, idling=True, azimuth=None)
-    if "Azimuth" in channels:
+    if "Azimuth" in channels and not parked.rotor_speed:
         return replace(
             parked, azimuth=_whole_degrees(scipy.stats.circmean(channels["Azimuth"])) % (2 * np.pi)
         )

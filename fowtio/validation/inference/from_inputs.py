@@ -37,6 +37,7 @@ from model.turbine.aero.aerodynamics import Parked
 
 _SEA_MISMATCH = 0.1  # relative, at least; second-order waves and cut-offs change a sea by less
 _HEADING_MISMATCH = np.radians(25.0)  # a floater in a cross wind yaws by less
+_SPEED_ROUNDING = 0.1 * np.pi / 30  # rad/s, of a recorded rotor speed
 _AT_HUB = 0.03  # of the hub height; the mean wind speed then differs by 0.5 %
 
 
@@ -249,6 +250,10 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
         )
 
     parked = conditions.parked
+    recorded_speed = parked.rotor_speed if parked and origins["rotor state"] == CHANNELS else None
+    is_calm = conditions.wind is not None and not conditions.wind.speed
+    if is_calm:
+        parked = parked or model.standstill
     if origins["rotor state"] != CHANNELS:
         conditions = _mark_from_inputs(conditions, "rotor state")
         if turbine.is_stopped:
@@ -265,6 +270,13 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
         pitch = of_deck.blade_pitch
         conditions = _mark_from_inputs(conditions, "blade pitch")
     parked = replace(of_deck if turbine.is_stopped else parked, blade_pitch=pitch)
+    if is_calm:
+        aerodynamics = read_module(primary, PRIMARY).integer("CompAero", 0) != 0
+        speed = turbine.in_calm_air(aerodynamics=aerodynamics).rotor_speed
+        if recorded_speed is not None and abs(recorded_speed - speed) > _SPEED_ROUNDING:
+            speed = recorded_speed  # such as that to which the generator has slowed the rotor
+        azimuth = None if speed else parked.azimuth
+        parked = replace(parked, idling=False, rotor_speed=speed, azimuth=azimuth)
     return replace(conditions, parked=parked)
 
 

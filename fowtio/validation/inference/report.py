@@ -8,6 +8,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import first_few
+from fowtio.analysis.load_case import rotor_label
 from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, table_of, transposed
 from fowtio.validation.inference.conditions import ASSUMED, CHANNELS, INPUT_FILES, REGULAR, STILL
@@ -63,8 +64,7 @@ def _rotor(case: InferredCase) -> str:
     parked = case.records[0].parked
     text = "operating"
     if parked is not None:
-        state = "idling" if parked.idling else "parked"
-        text = f"{state}, pitch {np.degrees(parked.blade_pitch):z.0f}°"
+        text = f"{rotor_label(parked)}, pitch {np.degrees(parked.blade_pitch):z.0f}°"
     return f"{text}, yaw error {np.degrees(case.yaw_error):.0f}°" if case.yaw_error else text
 
 

@@ -110,7 +110,9 @@ class InferredCase:
         if self.sea.kind == STILL:
             without_effect += ["wave heading", "wave spreading"]
         if not self.wind.speed:
-            without_effect += ["wind direction", "wind shear", "yaw error", "rotor state"]
+            without_effect += ["wind direction", "wind shear", "yaw error"]
+        if not self.wind.speed and not _speed_column(self.records[0]):
+            without_effect.append("rotor state")
         if not self.wind.std:
             without_effect.append("turbulence")
         if self.records[0].parked is None or (self.records[0].decays and not self.wind.speed):
@@ -365,6 +367,7 @@ def _decay_rows(case: InferredCase, folder: Path) -> list[dict[str, Any]]:
     record = case.records[0]
     wind = _wind_columns(case) if case.wind.speed else {}
     wind.pop("turbulence", None)
+    wind |= _speed_column(record)
     file = relative_path(record.file, folder)
     return [{"channel": channel, "file": file, **wind} for channel in record.decays]
 
@@ -422,10 +425,18 @@ def _wind_columns(case: InferredCase) -> dict[str, Any]:
     if parked is not None:
         row["turbine"] = "idling" if parked.idling and wind.speed else "parked"
         # In calm air, an assumed pitch is not written, so the rotor stands as in the deck.
-        if wind.speed or "blade pitch" not in case.assumptions:
-            row["blade_pitch"] = parked.blade_pitch
-            row["azimuth"] = parked.azimuth
+        speed = _speed_column(case.records[0])
+        if wind.speed or speed or "blade pitch" not in case.assumptions:
+            row |= {"blade_pitch": parked.blade_pitch, "azimuth": parked.azimuth, **speed}
     return row
+
+
+def _speed_column(record: RecordConditions) -> dict[str, float]:
+    """Return the cell RotSpeed, unless the rotor has a fixed speed in neither record nor deck."""
+    parked = record.parked
+    if parked is None or not (parked.rotor_speed or record.turning_deck):
+        return {}
+    return {"rotor_speed": parked.rotor_speed}
 
 
 def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[str, Any]:

@@ -306,7 +306,9 @@ def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
     """
     point, statistics = result.point, result.statistics
     omitted = [*ROTOR_CHANNELS] if point.controlled is None else []
-    if point.cyclic.names and (point.operation.parked is not None or not point.wind_speed):
+    parked = point.operation.parked
+    may_rest = not parked.rotor_speed if parked else not point.wind_speed
+    if point.cyclic.names and may_rest:
         omitted += BLADE_CHANNELS
     return {
         n: unit

@@ -109,10 +109,10 @@ class Aerodynamics:
         return {}
 
 
-@explains_mistakes(Pitch="blade_pitch [rad]")
+@explains_mistakes(Pitch="blade_pitch [rad]", RotSpeed="rotor_speed [rad/s]")
 @dataclass(frozen=True, kw_only=True)
 class Parked:
-    """A parked or idling rotor.
+    """A rotor that produces no power: it is locked, idles, or turns at a fixed speed.
 
     Attributes
     ----------
@@ -125,13 +125,26 @@ class Parked:
         loads are averaged over the azimuth, and the extremes cover all azimuths.
     idling : bool
         Whether the rotor turns freely, at the speed at which the mean torque vanishes.
+    rotor_speed : float
+        Fixed speed of a rotor that does not idle [rad/s]; 0 locks it. A turning rotor couples pitch
+        and yaw by its gyroscopic moment, and has no `azimuth`.
     """
 
     yaw_error: float = 0.0
     blade_pitch: float = np.pi / 2
     azimuth: float | None = None
     idling: bool = False
+    rotor_speed: float = 0.0
 
     def __post_init__(self) -> None:
         if self.idling not in (True, False):
             raise ValueError(f"idling is {self.idling!r}, expected True or False")
+        if not np.isfinite(self.rotor_speed):
+            raise ValueError(f"rotor_speed is {self.rotor_speed:g}, expected a number in rad/s")
+        if self.idling and self.rotor_speed:
+            raise ValueError("a rotor cannot both idle and have a fixed speed")
+
+    @property
+    def turns(self) -> bool:
+        """Whether the rotor idles or has a fixed speed."""
+        return self.idling or self.rotor_speed != 0

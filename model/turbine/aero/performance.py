@@ -588,6 +588,26 @@ def gyroscopic_matrix(frame: RotorFrame, momentum: float) -> NDArray:
     return -frame.rotation.T @ skew(momentum * frame.axis) @ frame.rotation
 
 
+def at_rotor_speed(
+    turbine: TurbineMatrices, structure: TurbineStructure, rotor_speed: float
+) -> TurbineMatrices:
+    """Return matrices without air loads at another rotor speed [rad/s]; see `head_spin_inertia`."""
+    frame = rotor_frame(structure, turbine.dofs, turbine.point)
+    momentum = head_spin_inertia(structure) * (rotor_speed - turbine.rotor_speed)
+    damping = turbine.damping + gyroscopic_matrix(frame, momentum)
+    return replace(turbine, damping=damping, rotor_speed=rotor_speed)
+
+
+def head_spin_inertia(structure: TurbineStructure) -> float:
+    """Return the rotor's inertia [kg m²] for a structure whose nacelle is the whole head.
+
+    Such a head is fitted to a mass matrix. ElastoDyn's nacelle has inertia only in yaw, and its
+    centre lies close to the shaft, so the head's inertia about the shaft is that of the rotor.
+    """
+    shaft = np.array([np.cos(structure.rotor.tilt), 0.0, np.sin(structure.rotor.tilt)])
+    return float(shaft @ structure.nacelle.inertia @ shaft)
+
+
 def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDerivatives) -> NDArray:
     """Return the stiffness (dofs, dofs) of mean thrust and torque that turn with the nacelle.
 

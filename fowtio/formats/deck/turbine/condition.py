@@ -6,7 +6,7 @@ not; the input coverage reports both.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import radians, remainder, tau
 
 import numpy as np
@@ -26,6 +26,8 @@ class Condition:
     ----------
     fixed_speed : float or None
         Of the rotor [rad/s]; None if it turns freely.
+    coasting_speed : float
+        The initial speed [rad/s] of a free rotor that neither generator nor brake slows; else zero.
     held_pitch : float or None
         Of the blades [rad]; None under pitch control.
     initial_pitch : float
@@ -39,6 +41,7 @@ class Condition:
     """
 
     fixed_speed: float | None
+    coasting_speed: float
     held_pitch: float | None
     initial_pitch: float
     generating: bool
@@ -72,13 +75,20 @@ class Condition:
         return round(remainder(wind_heading - self.nacelle_yaw, tau), 15)
 
     def parked(self, yaw_error: float = 0.0) -> Parked:
-        """Return the rotor at rest. Blades under pitch control keep their initial pitch."""
+        """Return the rotor without power. Blades under pitch control keep their initial pitch."""
         return Parked(
             yaw_error=yaw_error,
             blade_pitch=self.initial_pitch if self.held_pitch is None else self.held_pitch,
             azimuth=self.azimuth,
-            idling=self.state == "idling",
+            idling=self.state == "idling" and self.fixed_speed is None,
+            rotor_speed=self.fixed_speed or 0.0,
         )
+
+    def in_calm_air(self, *, aerodynamics: bool) -> Parked:
+        """Return the rotor without wind. With `aerodynamics`, the air stops a free one."""
+        free_speed = 0.0 if aerodynamics else self.coasting_speed
+        speed = free_speed if self.fixed_speed is None else self.fixed_speed
+        return replace(self.parked(), idling=False, rotor_speed=speed)
 
 
 def locked_azimuth(elastodyn: InputFile) -> float | None:
@@ -95,9 +105,10 @@ def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: fl
     begin in the first half of the run's `duration` [s]. Raises FormatError.
     """
     time = duration / 2
-    fixed_speed = None
-    if not elastodyn.flag("GenDOF", True):
-        fixed_speed = elastodyn.number("RotSpeed") * np.pi / 30
+    initial_speed = elastodyn.number("RotSpeed") * np.pi / 30
+    is_free = elastodyn.flag("GenDOF", True)
+    fixed_speed = None if is_free else initial_speed
+    coasts = is_free
     azimuth = locked_azimuth(elastodyn)
     held_pitch: float | None = elastodyn.number("BlPitch(1)")
     yaw = elastodyn.number("NacYaw", 0.0)
@@ -113,8 +124,10 @@ def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: fl
         braking = servo.integer("HSSBrMode", 0) == 1 and _begun(servo, "THSSBrDp", time)
         if fixed_speed is None and braking and servo.number("HSSBrTqF") > 0:
             fixed_speed = 0.0
+        coasts = fixed_speed is None and not generating and not _generating(servo, 0.0)
     return Condition(
         fixed_speed=fixed_speed,
+        coasting_speed=initial_speed if coasts else 0.0,
         held_pitch=None if held_pitch is None else radians(held_pitch),
         initial_pitch=radians(elastodyn.number("BlPitch(1)")),
         generating=generating,

@@ -105,12 +105,15 @@ rows:
 # Operating condition
 - used: RotSpeed
   when: not GenDOF
+- used: RotSpeed
+  when: x and not CompAero and (not CompServo or GenTiStr and TimGenOn > TMax / 2)
+  part: condition
 - not_modelled: RotSpeed
-  when: x and not CompAero and (not CompServo or TimGenOn >= TMax)
+  when: x and not CompAero
   minor: not WaveMod
   part: condition
-  text: Nothing brakes the rotor, but it is taken to be at rest. The gyroscopic coupling of pitch
-    and yaw is missing.
+  text: The generator changes the speed of the rotor, which is taken to be at rest. While it turns,
+    it couples pitch and yaw. Give its mean speed as RotSpeed in the load cases of a study.
 - no_effect: RotSpeed
   text: Initial condition.
 - used: BlPitch(1) NacYaw
