@@ -22,6 +22,7 @@ from model.interpolation import interpolate
 
 _IDS = {7: False, 8: True}
 _FASTEST = 300.0  # m/s
+_MOST_POINTS = 100_000  # along one axis
 _HEADER = struct.Struct("<h4i12fi")
 
 
@@ -29,9 +30,11 @@ def _is_turbsim(head: bytes) -> bool:
     """Return whether the first bytes are those of a TurbSim wind field."""
     if len(head) < _HEADER.size:
         return False
-    ident, *counts = struct.unpack_from("<h4i", head)
-    nz, ny, _, steps = counts  # the number of tower points may be zero
-    return ident in _IDS and all(0 <= n < 100_000 for n in counts) and min(nz, ny, steps) > 0
+    ident, nz, ny, tower_points, steps = struct.unpack_from("<h4i", head)
+    # Only the points have a limit, which tells the header from other data. A field can be any
+    # length, and may have no tower points.
+    has_grid = min(nz, ny) > 0 and tower_points >= 0 and max(nz, ny, tower_points) < _MOST_POINTS
+    return ident in _IDS and has_grid and steps > 0
 
 
 def read_turbsim(path: str | Path) -> WindField:
@@ -79,10 +82,12 @@ def read_turbsim(path: str | Path) -> WindField:
 
     all_points = np.frombuffer(data, "<i2", values_per_step * steps, start)
     grid_points = all_points.reshape(steps, values_per_step)[:, : 3 * nz * ny]
-    packed = grid_points.reshape(steps, nz, ny, 3).astype(np.float32)
+    # A field of hours has gigabytes, so it is scaled and checked without further copies.
+    velocity = grid_points.astype(np.float32).reshape(steps, nz, ny, 3)
     with np.errstate(over="ignore", invalid="ignore"):  # what overflows is refused below
-        velocity = (packed - offset.astype(np.float32)) / slope.astype(np.float32)
-    if not np.abs(velocity).max() < _FASTEST:
+        velocity -= offset.astype(np.float32)
+        velocity /= slope.astype(np.float32)
+    if not -_FASTEST < velocity.min() <= velocity.max() < _FASTEST:
         raise FormatError(
             path,
             expected=f"velocities below {_FASTEST:g} m/s",

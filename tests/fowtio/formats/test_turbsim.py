@@ -56,6 +56,13 @@ def test_wind_at_the_hub_of_a_linear_field(tmp_path, ny, dz):
     np.testing.assert_allclose(hub_wind(field)[:, 0], 12 + t, atol=1e-4)
 
 
+def test_a_field_of_three_hours(tmp_path):
+    velocity = linear(steps=1, ny=1, nz=2) + np.sin(np.arange(108_000) / 100)[:, None, None, None]
+    field = read(tmp_path, bts_bytes(velocity))
+    assert field.time[-1] == pytest.approx(10_799.9)
+    np.testing.assert_allclose(field.velocity[-5:], velocity[-5:], atol=1e-4)
+
+
 def test_files_cut_short_or_damaged_are_refused(tmp_path):
     content = bts_bytes(linear(steps=4))
     for length in [*range(0, 80, 3), *range(80, len(content), 101), len(content) - 1]:
