@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -49,6 +50,9 @@ class TimeSeries:
         What the reader omitted or assumed.
     invalid : tuple of str
         Channels of the file that are left out, because they contain NaN or infinity.
+    repeated : tuple of str
+        Names that the file gives to different columns, such as those that OpenFAST has cut to ten
+        characters. In `names`, these columns are numbered, as in "NAME:2".
     """
 
     time: np.ndarray
@@ -61,6 +65,7 @@ class TimeSeries:
     gaps: tuple[Gap, ...] = ()
     notes: tuple[str, ...] = ()
     invalid: tuple[str, ...] = ()
+    repeated: tuple[str, ...] = ()
 
     __repr__ = brief_repr
 
@@ -85,7 +90,7 @@ class TimeSeries:
         Parameters
         ----------
         name : str
-            Name of the channel, in upper or lower case.
+            Name of the channel. Its case matters only if another channel differs by it alone.
 
         Returns
         -------
@@ -95,7 +100,7 @@ class TimeSeries:
         Raises
         ------
         FormatError
-            The series has no channel of that name.
+            The series has no channel of that name, or several.
         """
         return self.data[:, self._index(name)]
 
@@ -105,7 +110,7 @@ class TimeSeries:
         Parameters
         ----------
         name : str
-            Name of the channel, in upper or lower case.
+            Name of the channel. Its case matters only if another channel differs by it alone.
 
         Returns
         -------
@@ -115,23 +120,48 @@ class TimeSeries:
         Raises
         ------
         FormatError
-            The series has no channel of that name.
+            The series has no channel of that name, or several.
         """
         return self.units[self._index(name)]
 
     def _index(self, name: str) -> int:
-        lower = [n.lower() for n in self.names]
+        if name in self.names:
+            return self.names.index(name)
         if name.lower() in map(str.lower, self.invalid):
             hint = "Was the simulation unstable? A study can exclude the channel in table CHANNELS"
             found = f"NaN or infinity in {name}"
             raise FormatError(self.source, expected="finite numbers", found=found, hint=hint)
-        if name.lower() not in lower:
+        # A repeated name stands for all of its numbered columns.
+        is_repeated = name.lower() in map(str.lower, self.repeated)
+        spellings = (n.rpartition(":")[0] if is_repeated else n for n in self.names)
+        columns = [k for k, spelling in enumerate(spellings) if spelling.lower() == name.lower()]
+        if columns and (is_repeated or not _are_equal(self.data[:, columns])):
+            found = " and ".join(self.names[k] for k in columns)
+            hint = "Give one of these names; a study does so in table CHANNELS"
+            raise FormatError(self.source, expected=f"one channel {name}", found=found, hint=hint)
+        if not columns:
             with suppress(KeyError):
                 return channel_index(name, self.names)
             raise FormatError(
                 self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
             )
-        return lower.index(name.lower())
+        return columns[0]
+
+
+def _are_equal(columns: np.ndarray) -> bool:
+    """Return whether all columns (n, k) have the same values."""
+    return all(np.array_equal(columns[:, 0], other, equal_nan=True) for other in columns.T[1:])
+
+
+def distinct_names(names: Sequence[str], data: np.ndarray) -> list[str]:
+    """Number the columns (n, channels) that have one name but different values, as in "NAME:2"."""
+    distinct = list(names)
+    for name in (name for name, count in Counter(names).items() if count > 1):
+        columns = [k for k, other in enumerate(names) if other == name]
+        if not _are_equal(data[:, columns]):
+            for number, k in enumerate(columns, start=1):
+                distinct[k] = f"{name}:{number}"
+    return distinct
 
 
 def checked_series(
@@ -145,6 +175,7 @@ def checked_series(
     """Return a time series after the checks that all formats share.
 
     A channel with NaN or infinity is left out, so that it is an error only for those who need it.
+    Likewise, different columns of one name are numbered (`distinct_names`).
 
     Parameters
     ----------
@@ -156,7 +187,7 @@ def checked_series(
     Raises
     ------
     FormatError
-        Time does not ascend, no channel is finite, or a name stands for two different channels.
+        Time does not ascend, or no channel is finite.
     """
     notes: tuple[str, ...] = ()
     if (uniform := _before_rounding(time)) is not None:
@@ -166,13 +197,11 @@ def checked_series(
         raise FormatError(
             path, expected="time that ascends", found=f"{time[k + 1]:g} s after {time[k]:g} s"
         )
-    # A name may occur twice, regardless of case, only if both columns have the same values.
-    first_columns: dict[str, int] = {}
-    for column, name in enumerate(names):
-        first = first_columns.setdefault(name.lower(), column)
-        if first != column and not np.array_equal(data[:, first], data[:, column], equal_nan=True):
-            found = f"{name} twice with different values"
-            raise FormatError(path, expected="channels of different names", found=found)
+    written, names = names, distinct_names(names, data)
+    repeated = tuple(dict.fromkeys(a for a, b in zip(written, names, strict=True) if a != b))
+    if repeated:
+        listed = shorten(", ".join(repeated), 120, placeholder=" …")
+        notes += (f"different channels of one name get the suffixes :1, :2 and so on: {listed}",)
 
     is_finite = np.isfinite(data).all(axis=0)
     invalid = tuple(compress(names, ~is_finite))
@@ -194,6 +223,7 @@ def checked_series(
         source=str(path),
         notes=notes,
         invalid=invalid,
+        repeated=repeated,
     )
 
 

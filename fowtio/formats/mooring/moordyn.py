@@ -11,7 +11,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -33,7 +33,7 @@ from fowtio.formats.mooring.common import (
     section_name,
     with_names,
 )
-from fowtio.formats.mooring.moordyn_points import Points, read_points
+from fowtio.formats.mooring.moordyn_points import Points, attachment_kind, read_points
 from fowtio.formats.openfast.input import tokens
 from fowtio.formats.openfast.syntax import usual_form
 from fowtio.formats.text import (
@@ -99,7 +99,19 @@ _DYNAMICS = {"drag": "cd", "axial_drag": "cdax", "added_mass": "ca", "axial_adde
 _WATER = ("waterkin", "wavekin")
 _DEPTH = ("wtrdpth", "depth", "waterdepth")
 _SEABED = ("seafloorfile", "bathymetryfile")
+_POINT_PREFIX = re.compile(r"^(C|CON|P|POINT)(?=\d)")  # before the number of a point, as in P3
 LineType = TypeVar("LineType")
+
+
+class LineEnds(NamedTuple):
+    """The numbers by which MoorDyn's outputs name the ends of a line. End A is node 0.
+
+    A point is None unless its force is the tension of this line alone.
+    """
+
+    last_node: int
+    point_a: int | None
+    point_b: int | None
 
 
 def read_moordyn(path: str | Path) -> MooringFile:
@@ -225,6 +237,30 @@ def moordyn_mooring(
             floater_origin=origin,
             floater_heading=np.zeros(len(origin)) if floater_heading is None else floater_heading,
         )
+
+
+def line_ends(file: MooringFile) -> tuple[LineEnds, ...]:
+    """Return the ends of all lines of a MoorDyn file; raise FormatError."""
+    # MoorDyn's tension of a point is its net force: that of all its lines, its weight and its
+    # buoyancy. It is zero at a free point.
+    weightless = set()
+    for i, (point, attachment, _, _, _, mass, volume, *_) in file.rows["points"]:
+        has_weight = number_at(file.path, i, mass) or number_at(file.path, i, volume)
+        if point.isdigit() and attachment_kind(attachment) != "connect" and not has_weight:
+            weightless.add(point)
+    attached = [
+        [_POINT_PREFIX.sub("", _cell(file, row, f"attach{end}").upper()) for end in "ab"]
+        for _, row in file.rows["lines"]
+    ]
+    line_counts = Counter(point for points in attached for point in points)
+    of_one_line = {point: int(point) for point in weightless if line_counts[point] == 1}
+    segments = [
+        number_at(file.path, i, _cell(file, row, "numsegs")) for i, row in file.rows["lines"]
+    ]
+    return tuple(
+        LineEnds(int(count), of_one_line.get(a), of_one_line.get(b))
+        for count, (a, b) in zip(segments, attached, strict=True)
+    )
 
 
 def write_moordyn(
@@ -599,8 +635,7 @@ def _line(
         )
     ends = []
     for name in (_cell(file, row, f"attach{end}").upper() for end in "ab"):
-        # The number of a point may have a prefix, as in P3.
-        name = name if name in points.ends else re.sub(r"^(C|CON|P|POINT)(?=\d)", "", name)
+        name = name if name in points.ends else _POINT_PREFIX.sub("", name)
         if name not in points.ends:
             raise FormatError(file.path, i, "a point of the list of points", name)
         ends.append(points.ends[name])

@@ -66,6 +66,10 @@ class ChannelName(NamedTuple):
         """Whether this row leaves a channel of the model out."""
         return _instance(self.channel, self.name, channel) == ""
 
+    def assigns(self, column: str) -> bool:
+        """Whether this row names a column of the files, with any number in place of #."""
+        return _instance(self.name, self.channel, column) is not None
+
 
 class FileChannel(NamedTuple):
     """Name and unit of a channel in a file, and its factor to SI, including the sign."""
@@ -89,12 +93,16 @@ def find_channel(
         if wanted == "":  # the study excludes the channel
             return None
         spellings = {wanted.lower(), split_unit(wanted)[0].lower()} if wanted else set()
+        if wanted and wanted in present:  # first in its own case, because H[1] is not h[1]
+            return row._replace(channel=name, name=wanted)
         for candidate in present:  # HAWC2's "17: Mx coo: tower" is also found by its number
             if spellings & {candidate.lower(), *re.findall(r"^(\d+): ", candidate)}:
                 return row._replace(channel=name, name=candidate)
 
     # Columns that the study assigns are not matched automatically.
     taken = {row.name.lower() for row in given}
+    if name in present and name.lower() not in taken:
+        return ChannelName(name, name)
     for pattern in filter(None, (re.escape(name), definition(name).aliases)):
         for sign, prefix in ((1.0, ""), (-1.0, "[-_]")):
             matches = re.compile(f"{prefix}(?:{pattern})", re.IGNORECASE).fullmatch
@@ -119,7 +127,7 @@ def file_channels(
     """
     # OpenFAST gives the unit INVALID to a channel that it cannot compute.
     present = [n for n, u in zip(series.names, series.units, strict=True) if u != "INVALID"]
-    present += series.invalid  # the series raises an error if one of these is wanted
+    present += (*series.invalid, *series.repeated)  # the series raises an error if one is wanted
     channels, findings, problems = {}, [], []
     for name, unit in units.items():
         if (column := find_channel(name, present, given)) is None:

@@ -25,8 +25,10 @@ from fowtio.formats.series.channels import (
     find_channel,
 )
 from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
+from fowtio.formats.series.line_ends import end_tensions
 from fowtio.formats.timeseries import Gap, TimeSeries
 from fowtio.formats.units import channel_unit, froude_factor
+from model.catalogue import Location, located_at
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.timeseries.measurement import (
@@ -130,6 +132,7 @@ def read_record(
     recording: RecordSetup,
     units: Mapping[str, str],
     propagation: Propagation | None = None,
+    mooring_file: Path | None = None,
 ) -> Record:
     """Read channels and apply units, signs, Froude scale, zeroing, positions and time window.
 
@@ -141,6 +144,8 @@ def read_record(
         SI unit of each wanted channel. Channels that the file lacks are left out.
     propagation : Propagation, optional
         Without it, the wave elevation remains that at the probe.
+    mooring_file : Path, optional
+        That of the model, for tensions that are named after MoorDyn's nodes; see `end_tensions`.
 
     Raises
     ------
@@ -155,7 +160,12 @@ def read_record(
     needs_transfer = any(recording.sensor) and any(name in units for name in translations)
     needed_units = {**rotation_units, **units} if needs_transfer else units
     series, findings = _with_inertial_translations(series, needed_units, recording.channels)
-    origins, channel_findings = file_channels(series, needed_units, recording.channels)
+    given = recording.channels
+    if located_at(units, Location.FAIRLEAD, Location.ANCHOR):
+        tensions, tension_findings = end_tensions(series, mooring_file, given)
+        given = (*given, *tensions)
+        findings += tension_findings
+    origins, channel_findings = file_channels(series, needed_units, given)
     findings += channel_findings
 
     # From here on, values and times are in SI units at full scale.

@@ -14,7 +14,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.csv_file import as_cell
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
-from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, series_format
+from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, distinct_names, series_format
 from fowtio.formats.units import channel_unit
 
 _TIME = re.compile(r"t|(.*[\W_])?(time|zeit|tid|tijd|temps|tiempo|tempo)([\W_].*)?", re.IGNORECASE)
@@ -60,7 +60,9 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
         if (marked := _sentinels(y)).any():
             notes.append(f"{y[marked][0]:g} in {name} is read as a missing value")
             y[marked] = np.nan
-    gaps = [gap for name, y in zip(names, data.T, strict=True) for gap in _fill(name, times, y)]
+    gaps_by_column = [_fill(name, times, y) for name, y in zip(names, data.T, strict=True)]
+    columns = zip(distinct_names(names, data), gaps_by_column, strict=True)
+    gaps = [gap._replace(channel=name) for name, of_column in columns for gap in of_column]
     series = checked_series(table.source, times, data, names, units, table.description)
     return replace(series, gaps=tuple(gaps), notes=(*notes, *series.notes))
 

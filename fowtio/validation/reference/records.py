@@ -33,6 +33,7 @@ from fowtio.formats.series.record import (
     file_name,
     read_record,
 )
+from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.validation.reference.missing_parts import Lack, lacking_parts
 from model.catalogue import Location, definition, si_units
@@ -174,8 +175,11 @@ def reference_records(
     sources = reference.files if sources is None else sources
     if not sources:
         raise ValueError(f"the reference of {reference.case!r} has neither files nor time series")
+    origin = source_of(result.model)
+    mooring_file = origin.mooring_path if origin else None
     realisations = [
-        read_record(source, reference, units_to_read, propagation) for source in sources
+        read_record(source, reference, units_to_read, propagation, mooring_file)
+        for source in sources
     ]
     _note_late_start(realisations, reference, findings)
     records = records_of(

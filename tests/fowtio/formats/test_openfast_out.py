@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.output import read_output
+from fowtio.formats.series.channels import ChannelName, file_channels, find_channel
 from tests.support.openfast_samples import outb_bytes
 from tests.support.output_samples import DATA, NAMES, TIME, UNITS, text
 from validation.tools.third_party import SHARED
@@ -162,9 +163,32 @@ def test_unknown_channel(tmp_path):
             ask("Nothing")
 
 
-def test_two_channels_of_one_name(tmp_path):
-    with pytest.raises(FormatError, match="twice"):
-        read(tmp_path, text().replace("TwrBsMyt", "PtfmSurge"))
+def test_channels_that_differ_in_case_stay_apart(tmp_path):
+    series = read(tmp_path, text().replace("PtfmSurge", "Ha[1]").replace("TwrBsMyt", "ha[1]"))
+    for name, original in (("Ha[1]", "PtfmSurge"), ("ha[1]", "TwrBsMyt")):
+        column = NAMES.index(original)
+        assert series.channel(name) == pytest.approx(DATA[:, column], rel=1e-3)
+        assert series.unit(name) == UNITS[column]
+        assert find_channel("Own", series.names, [ChannelName("Own", name)]).name == name
+    with pytest.raises(FormatError, match=r"Ha\[1\] and ha\[1\]"):
+        series.channel("HA[1]")
+
+
+def test_names_that_are_cut_to_the_same_ten_characters_are_numbered(tmp_path):
+    names = ("PtfmSurge", *["LINE10N10P"] * (len(NAMES) - 1))
+    series = read(tmp_path, outb_bytes(TIME, DATA, names, UNITS, 3))
+    assert series.repeated == ("LINE10N10P",)
+    np.testing.assert_array_equal(series.channel("PtfmSurge"), DATA[:, 0])
+    for number in range(1, len(NAMES)):
+        np.testing.assert_array_equal(series.channel(f"LINE10N10P:{number}"), DATA[:, number])
+
+
+def test_a_compared_channel_is_not_chosen_among_two_of_its_name(tmp_path):
+    series = read(tmp_path, text().replace("TwrBsMyt", "PtfmSurge"))
+    with pytest.raises(FormatError, match="PtfmSurge:1 and PtfmSurge:2"):
+        file_channels(series, {"PtfmSurge": "m"})
+    chosen, _ = file_channels(series, {"PtfmSurge": "m"}, [ChannelName("PtfmSurge", "PtfmSurge:1")])
+    assert chosen["PtfmSurge"].name == "PtfmSurge:1"
 
 
 @pytest.mark.reference("formats")
