@@ -6,7 +6,7 @@ another name, and for any number of decks.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import isclose, pi
 
@@ -22,14 +22,18 @@ from fowtio.study.deck_case import condition_alert, departures, has_wind, turnin
 from fowtio.validation.results import Validation
 
 _SAME_SPEED = 0.1 * pi / 30  # rad/s; a study may round the rotor speed
+# The codes of the checks that find an input to which OpenFAST gives another meaning
+_UNLIKE_OPENFAST = ("omit_contact", "input_order")
 
 
-def deck_warnings(model: Model, case: LoadCase, comparison: Validation) -> tuple[Alert, ...]:
+def deck_warnings(
+    model: Model, case: LoadCase, comparison: Validation, of_model: Iterable[Alert]
+) -> tuple[Alert, ...]:
     """Return how a model and a load case depart from the deck of the compared records.
 
     That deck lies beside the first record. Without it, a record of OpenFAST is taken to come from
     the model's own deck, possibly in other conditions. Other records, such as measured ones, have
-    no deck.
+    no deck. `of_model` are the alerts of the model in that load case.
     """
     source = source_of(model)
     if source is None:
@@ -43,6 +47,7 @@ def deck_warnings(model: Model, case: LoadCase, comparison: Validation) -> tuple
         return ()
     inputs = source.inputs if deck is source.deck else deck.not_modelled
     alerts += [*departures(deck, case), *deck_run_alerts(model, case, inputs)]
+    alerts += (alert for alert in of_model if alert.code in _UNLIKE_OPENFAST)
     return tuple(replace(a, states=(case.name,)) for a in alerts if a.severity == WARNING)
 
 

@@ -332,7 +332,8 @@ def _compare_row(
         if isinstance(row, DecayReference):
             return [compare_decay(operating_points, row)]
         check_recorded_sea(operating_points.model, operating_points.named_case(row.case), row)
-        require_plausible(operating_point_alerts(operating_points))
+        alerts = operating_point_alerts(operating_points)
+        require_plausible(alerts)
         comparison = validate_reference(operating_points, row, quadratic_drag=quadratic_drag)
     except FowtioError as error:
         seed = _faulty_seed(error, row.files)
@@ -344,7 +345,7 @@ def _compare_row(
         outcomes = _compare_row(others, quadratic_drag)
         return [NotCompared((row.files[seed],), error), *outcomes]
     case = operating_points.named_case(row.case)
-    warnings = deck_warnings(operating_points.model, case, comparison)
+    warnings = deck_warnings(operating_points.model, case, comparison, alerts)
     return [replace(comparison, deck_warnings=warnings)]
 
 

@@ -12,6 +12,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
+from fowtio.study.building.source import source_of
 from model.loads.line_tension import shape_effects
 from model.mooring.lumped_mass import can_be_integrated
 from model.mooring.spans import omitted_tension, solve_spans
@@ -26,6 +27,7 @@ from model.mooring.system import (
 from model.sizing.broken_line import power_cables
 
 _FIBRE_DENSITY = 2000.0  # kg/m³; polyester has 1380
+_DESCENDING = 0.05  # of a line; on a seabed, so much of it changes the tension by about 1 %
 
 
 def _listed(names: Sequence[object], chosen: Iterable[int]) -> str:
@@ -356,6 +358,32 @@ def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterato
             f" {height[k].max():.3g} m above the water, but keeps the buoyancy of a submerged"
             " line.",
             size=height[k].max(),
+        )
+
+
+@check("point", "omit_contact", "Add the flag OMIT_CONTACT to these lines in MAP++'s file.")
+def _imaginary_seabed(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report lines of a MAP++ file that hang below their NodeAnch, without the flag OMIT_CONTACT.
+
+    MAP++ takes a heavy line that does not pull that node upwards to lie on a seabed at its level,
+    even if it is a buoy or a fairlead.
+    """
+    source, mooring, state = source_of(model), point.system.mooring, point.mean.mooring
+    is_of_map = source is not None and any(entry.module == "map" for entry in source.inputs)
+    if not is_of_map or mooring is None or state is None:
+        return
+    # The downward pull on the node is the weight of the line between it and the lowest point.
+    weight = mooring.weight_per_length * mooring.length
+    descends = (weight > 0) & (-state.anchor_vertical > _DESCENDING * weight)
+    if (lines := np.flatnonzero(descends & np.isfinite(mooring.seabed_offset))).size:
+        yield Finding(
+            "OMIT_CONTACT",
+            "Tensions and mooring stiffness differ from OpenFAST's, because line"
+            f" {_listed(mooring.line_names, lines)} hangs below its NodeAnch {point.conditions}."
+            " Without OMIT_CONTACT, MAP++ lays such a line on an imaginary seabed at the level of"
+            " that node. fowtio's tensions are the physical ones.",
+            channels=tension_names(len(lines), lines + 1),
+            size=float(np.max(-state.anchor_vertical[lines] / weight[lines])),
         )
 
 

@@ -64,8 +64,8 @@ def _without_change(comparison: Validation) -> str:
 def _warned_of(comparisons: Sequence[Validation]) -> str:
     """Return the subjects of the warnings about the decks of the records, such as an input."""
     alerts = (alert for comparison in comparisons for alert in comparison.deck_warnings)
-    kinds = (a.kind.replace("_", " ") if a.kind.islower() else a.kind for a in alerts)
-    return ", ".join(dict.fromkeys(kinds))
+    kinds = dict.fromkeys(alert.kind or alert.code for alert in alerts)
+    return ", ".join(kind.replace("_", " ") if kind.islower() else kind for kind in kinds)
 
 
 def _finding(cause: Cause) -> str:
