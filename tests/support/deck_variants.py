@@ -60,6 +60,12 @@ VARIANTS = {
         "ed": {"NacYaw": 70, "TwSSDOF1": True},
         "sea": WAVES,
     },
+    "turning_rotor": {
+        "main": {"TMax": 100},
+        "damped": True,
+        "ed": {"RotSpeed": 12.1, "TwSSDOF1": True},
+        "sea": WAVES | {"WaveDir": 0},
+    },
     "locked": {
         "main": {"TMax": 100},
         "damped": True,
@@ -83,6 +89,12 @@ VARIANTS = {
     | {
         "main": {"TMax": 60, "CompServo": 0},
         "ed": FIXED | {"GenDOF": False, "RotSpeed": 10} | each_blade("BlPitch", 4),
+    },
+    "feathered_turning": FIXED_IN_WIND
+    | {
+        "main": {"TMax": 60, "CompServo": 0},
+        "ed": FIXED | {"GenDOF": False, "RotSpeed": 3} | each_blade("BlPitch", 90),
+        "wind": {"HWindSpeed": 25},
     },
     "parked": FIXED_IN_WIND
     | {

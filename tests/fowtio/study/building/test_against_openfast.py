@@ -73,6 +73,14 @@ def test_regular_waves(tmp_path, variant):
     assert_means(result, variant, [c for c in channels if c not in transient], 0.05)
 
 
+def test_a_turning_rotor_yaws_the_floater_in_head_seas(tmp_path):
+    """Only the gyroscopic moment causes this response."""
+    result = solved(tmp_path, "turning_rotor")
+    rao = np.abs(result.channels.to_wave[0].T[result.channels.names.index("PtfmYaw")])
+    found = np.interp(2 * np.pi / PERIOD, result.response.excitation.omega, rao)
+    assert np.degrees(found) == pytest.approx(STORED["turning_rotor"]["PtfmYaw"][1], rel=0.05)
+
+
 @pytest.mark.parametrize(
     ("variant", "channels"),
     [
@@ -80,6 +88,7 @@ def test_regular_waves(tmp_path, variant):
         ("efficiencies", ["GenPwr", "RotSpeed", "BldPitch1", "TwrBsFxt", "TwrBsMxt"]),
         ("held_pitch", ["GenPwr", "BldPitch1", "TwrBsFxt"]),  # RotSpeed has a warning
         ("fixed_speed", ["TwrBsFxt", "TwrBsMyt", "TwrBsMxt"]),
+        ("feathered_turning", ["TwrBsFxt", "TwrBsMyt", "TwrBsMxt"]),
         ("parked", ["GenPwr", "RotSpeed", *TOWER]),
     ],
 )

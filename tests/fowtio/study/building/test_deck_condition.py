@@ -148,7 +148,9 @@ def test_switches(tmp_path, ed, servo, expected):
     assert {name: getattr(condition, name) for name in expected} == expected
 
 
-@pytest.mark.parametrize("variant", ["nacelle_yaw", "wind_direction", "fixed_speed", "parked"])
+@pytest.mark.parametrize(
+    "variant", ["nacelle_yaw", "wind_direction", "fixed_speed", "parked", "turning_rotor"]
+)
 @pytest.mark.extended
 def test_init_writes_the_load_case_of_the_deck(tmp_path, variant):
     """A study file has 15 digits."""
