@@ -136,6 +136,8 @@ class LoadCase:
         for name in ("wind_speed", "hours", "safety"):
             if not 0 <= (value := getattr(self, name)) < np.inf:
                 raise ValueError(f"load case {self.name!r}: {name} is {value}, expected 0 or more")
+        if self.wind_speed and self.parked and self.parked.idling and self.parked.rotor_speed:
+            raise ValueError("in wind, an idling rotor finds its own speed; do not give one")
         if self.shutdown and (self.hours or self.parked or not self.wind_speed):
             raise ValueError("a shutdown needs an operating turbine, and has no hours")
         if self.shutdown and self.shutdown.gust and self.turbulence:

@@ -253,7 +253,7 @@ _LOAD_CASE = (
         "RotSpeed",
         "rotor_speed",
         number("rpm", minimum=0),
-        "fixed speed of a rotor that is parked or has no wind",
+        "fixed speed of a parked rotor; without wind, an idling one turns freely at this speed",
         0.0,
     ),
     Value(

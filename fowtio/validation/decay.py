@@ -221,7 +221,8 @@ def decay_case(reference: DecayReference, model: Model) -> LoadCase:
     if not reference.wind_speed:
         rotor = turning_rotor(deck) if deck else None
         if reference.rotor_speed is not None:
-            rotor = replace(model.standstill, rotor_speed=reference.rotor_speed)
+            coasts = reference.turbine == "idling"
+            rotor = replace(model.standstill, idling=coasts, rotor_speed=reference.rotor_speed)
         return replace(case, name=point_label(0.0, rotor), parked=rotor)
     case = replace(case, wind_heading=reference.wind_heading, shear=reference.shear)
     if reference.turbine in ("parked", "idling"):

@@ -66,6 +66,12 @@ VARIANTS = {
         "ed": {"RotSpeed": 12.1, "TwSSDOF1": True},
         "sea": WAVES | {"WaveDir": 0},
     },
+    "coasting_rotor": {
+        "main": {"TMax": 100},
+        "damped": True,
+        "ed": {"RotSpeed": 12.1, "GenDOF": True, "TwSSDOF1": True},
+        "sea": WAVES | {"WaveDir": 60},
+    },
     "locked": {
         "main": {"TMax": 100},
         "damped": True,
@@ -144,7 +150,7 @@ def simulate(path: Path) -> dict[str, list[float]]:
         change(path, {"CompSeaSt": 0, "CompHydro": 0, "CompMooring": 0})
     change(path.with_name("ServoDyn.dat"), {"DLL_FileName": f'"{installed_rosco()}"'})
     structure = read_input(path).file("EDFile")
-    channels = [*MOTIONS, *TOWER, "RotSpeed", "BldPitch1"]
+    channels = [*MOTIONS, *TOWER, "RotSpeed", "BldPitch1", "YawBrMxp"]
     structure.write_text(set_channels(structure.read_text(), channels))
     with path.with_suffix(".log").open("w") as log:
         subprocess.run(["openfast", path.name], cwd=path.parent, check=True, stdout=log)

@@ -69,7 +69,8 @@ def aeroelastic_turbine(
     coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
     state = MeanState(kinematics, coordinates, position.get("rotor_speed", 0.0))
     if not has_wind_loads or model.aerodynamics is None:
-        return AeroelasticTurbine(state, all_components=extras.all_components)
+        coasting = parked is not None and parked.idling and parked.rotor_speed != 0
+        return AeroelasticTurbine(state, all_components=extras.all_components, coasting=coasting)
 
     # The air that it meets.
     turbulence = turbulent_wind(operation, structure, model.options)

@@ -270,7 +270,9 @@ def _infer_parked(
         # Without wind a rotor keeps its speed, which is rounded so that all seeds have the same.
         rpm = round(float(speed.mean()) * 30 / np.pi, 1)
         if rpm > 0 and (not wind.speed or not np.ptp(speed)):
-            return replace(parked, rotor_speed=rpm * np.pi / 30, azimuth=None)
+            # The channel does not tell a free rotor from a held one with an elastic shaft.
+            coasts = not wind.speed and (_deck_rotor(model) or parked).idling
+            return replace(parked, idling=coasts, rotor_speed=rpm * np.pi / 30, azimuth=None)
         return replace(parked, idling=True, azimuth=None)
     if "Azimuth" in channels and not parked.rotor_speed:
         return replace(

@@ -272,11 +272,13 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
     parked = replace(of_deck if turbine.is_stopped else parked, blade_pitch=pitch)
     if is_calm:
         aerodynamics = read_module(primary, PRIMARY).integer("CompAero", 0) != 0
-        speed = turbine.in_calm_air(aerodynamics=aerodynamics).rotor_speed
+        rotor = turbine.in_calm_air(aerodynamics=aerodynamics)
+        speed = rotor.rotor_speed
         if recorded_speed is not None and abs(recorded_speed - speed) > _SPEED_ROUNDING:
             speed = recorded_speed  # such as that to which the generator has slowed the rotor
         azimuth = None if speed else parked.azimuth
-        parked = replace(parked, idling=False, rotor_speed=speed, azimuth=azimuth)
+        coasts = rotor.idling and speed != 0
+        parked = replace(parked, idling=coasts, rotor_speed=speed, azimuth=azimuth)
     return replace(conditions, parked=parked)
 
 

@@ -111,7 +111,7 @@ class InferredCase:
             without_effect += ["wave heading", "wave spreading"]
         if not self.wind.speed:
             without_effect += ["wind direction", "wind shear", "yaw error"]
-        if not self.wind.speed and not _speed_column(self.records[0]):
+        if not self.wind.speed and not _speed_columns(self.records[0]):
             without_effect.append("rotor state")
         if not self.wind.std:
             without_effect.append("turbulence")
@@ -367,7 +367,7 @@ def _decay_rows(case: InferredCase, folder: Path) -> list[dict[str, Any]]:
     record = case.records[0]
     wind = _wind_columns(case) if case.wind.speed else {}
     wind.pop("turbulence", None)
-    wind |= _speed_column(record)
+    wind |= _speed_columns(record)
     file = relative_path(record.file, folder)
     return [{"channel": channel, "file": file, **wind} for channel in record.decays]
 
@@ -425,18 +425,19 @@ def _wind_columns(case: InferredCase) -> dict[str, Any]:
     if parked is not None:
         row["turbine"] = "idling" if parked.idling and wind.speed else "parked"
         # In calm air, an assumed pitch is not written, so the rotor stands as in the deck.
-        speed = _speed_column(case.records[0])
+        speed = _speed_columns(case.records[0])
         if wind.speed or speed or "blade pitch" not in case.assumptions:
             row |= {"blade_pitch": parked.blade_pitch, "azimuth": parked.azimuth, **speed}
     return row
 
 
-def _speed_column(record: RecordConditions) -> dict[str, float]:
-    """Return the cell RotSpeed, unless the rotor has a fixed speed in neither record nor deck."""
+def _speed_columns(record: RecordConditions) -> dict[str, Any]:
+    """Return the cells of a rotor with a given speed; none unless record or deck has one."""
     parked = record.parked
     if parked is None or not (parked.rotor_speed or record.turning_deck):
         return {}
-    return {"rotor_speed": parked.rotor_speed}
+    cells: dict[str, Any] = {"rotor_speed": parked.rotor_speed}
+    return cells | {"turbine": "idling"} if parked.idling and parked.rotor_speed else cells
 
 
 def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[str, Any]:

@@ -126,8 +126,8 @@ class Parked:
     idling : bool
         Whether the rotor turns freely, at the speed at which the mean torque vanishes.
     rotor_speed : float
-        Fixed speed of a rotor that does not idle [rad/s]; 0 locks it. A turning rotor couples pitch
-        and yaw by its gyroscopic moment, and has no `azimuth`.
+        Fixed speed [rad/s]; 0 locks a rotor that does not idle. An idling rotor can have one only
+        in calm air, where it keeps its angular momentum. A turning rotor has no `azimuth`.
     """
 
     yaw_error: float = 0.0
@@ -141,8 +141,6 @@ class Parked:
             raise ValueError(f"idling is {self.idling!r}, expected True or False")
         if not np.isfinite(self.rotor_speed):
             raise ValueError(f"rotor_speed is {self.rotor_speed:g}, expected a number in rad/s")
-        if self.idling and self.rotor_speed:
-            raise ValueError("a rotor cannot both idle and have a fixed speed")
 
     @property
     def turns(self) -> bool:

@@ -75,6 +75,8 @@ class AeroelasticTurbine(LinearTurbine):
         None in calm air.
     idling : bool
         Whether `rotor_speed` is a degree of freedom without generator torque.
+    coasting : bool
+        Whether the rotor turns freely in calm air, and so keeps its angular momentum.
     signals : (5,) array or None
         Means of the `ROTOR_SIGNALS` in closed loop, where they are degrees of freedom.
     turbulence, grid : WindState, WindGrid or None
@@ -96,6 +98,7 @@ class AeroelasticTurbine(LinearTurbine):
     speed_levels: tuple[float, ...] = (0.0,)
     all_components: bool = False
     reports_thrust: bool = False
+    coasting: bool = False
 
     condensed = False
     __repr__ = brief_repr
@@ -222,7 +225,8 @@ class AeroelasticTurbine(LinearTurbine):
         are x' = V y + W y'. V is needed because the solver's DOF `rotor_speed` is a rate itself.
 
         In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
-        inertia. The generator then turns against the nacelle and the vibration of the rotor.
+        inertia. The generator then turns against the nacelle and the vibration of the rotor. So
+        does that of a coasting rotor, whose angular momentum is constant.
         """
         # A structural DOF is the coordinate of the same name. The `ROTOR_SIGNALS` get an empty
         # name, which matches no coordinate, so their columns start as zeros.
@@ -232,7 +236,7 @@ class AeroelasticTurbine(LinearTurbine):
         rate_per_dof = 0 * rate_per_dof_rate  # V
         position[PITCH] = self._unit(_PITCH)
         rate_per_dof[GENERATOR] = self._unit(_SPEED)
-        if self.signals is not None:  # closed loop
+        if self.signals is not None or self.coasting:
             # With the generator's rows M and B of mass and damping, and its diagonal entry J of M,
             # the angular momentum is J rotor_speed = M x' + B x. Solve it for the generator's rate.
             mass = self._structural.mass[GENERATOR]

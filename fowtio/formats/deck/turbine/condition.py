@@ -88,7 +88,7 @@ class Condition:
         """Return the rotor without wind. With `aerodynamics`, the air stops a free one."""
         free_speed = 0.0 if aerodynamics else self.coasting_speed
         speed = free_speed if self.fixed_speed is None else self.fixed_speed
-        return replace(self.parked(), idling=False, rotor_speed=speed)
+        return replace(self.parked(), idling=self.fixed_speed is None, rotor_speed=speed)
 
 
 def locked_azimuth(elastodyn: InputFile) -> float | None:

@@ -73,12 +73,16 @@ def test_regular_waves(tmp_path, variant):
     assert_means(result, variant, [c for c in channels if c not in transient], 0.05)
 
 
-def test_a_turning_rotor_yaws_the_floater_in_head_seas(tmp_path):
-    """Only the gyroscopic moment causes this response."""
-    result = solved(tmp_path, "turning_rotor")
-    rao = np.abs(result.channels.to_wave[0].T[result.channels.names.index("PtfmYaw")])
+@pytest.mark.parametrize(
+    ("variant", "channel", "to_si"),
+    [("turning_rotor", "PtfmYaw", DEGREE), ("coasting_rotor", "YawBrMxp", 1e3)],
+)
+def test_a_rotor_that_turns_in_calm_air(tmp_path, variant, channel, to_si):
+    """Its gyroscopic moment yaws the floater in head seas. If free, it does not follow the roll."""
+    result = solved(tmp_path, variant)
+    rao = np.abs(result.channels.to_wave[0].T[result.channels.names.index(channel)])
     found = np.interp(2 * np.pi / PERIOD, result.response.excitation.omega, rao)
-    assert np.degrees(found) == pytest.approx(STORED["turning_rotor"]["PtfmYaw"][1], rel=0.05)
+    assert found / to_si == pytest.approx(STORED[variant][channel][1], rel=0.05)
 
 
 @pytest.mark.parametrize(

@@ -149,7 +149,7 @@ def test_switches(tmp_path, ed, servo, expected):
 
 
 @pytest.mark.parametrize(
-    "variant", ["nacelle_yaw", "wind_direction", "fixed_speed", "parked", "turning_rotor"]
+    "variant", ["nacelle_yaw", "wind_direction", "fixed_speed", "parked", "coasting_rotor"]
 )
 @pytest.mark.extended
 def test_init_writes_the_load_case_of_the_deck(tmp_path, variant):
