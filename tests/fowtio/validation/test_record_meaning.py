@@ -198,8 +198,10 @@ def test_translations_along_tilted_axes():
 
 def test_every_repeated_column_is_checked(tmp_path):
     (tmp_path / "a.csv").write_text("Time (s),A (m),A (m),B (m),B (m)\n0,1,1,2,3\n1,1,1,2,3\n")
-    with pytest.raises(FormatError, match="B twice"):
-        fowtio.read_timeseries(tmp_path / "a.csv")
+    series = fowtio.read_timeseries(tmp_path / "a.csv")
+    assert [series.channel(name)[0] for name in ("A", "B:1", "B:2")] == [1, 2, 3]
+    with pytest.raises(FormatError, match="B:1 and B:2"):
+        series.channel("B")
 
 
 @pytest.mark.parametrize("invalid", ["NaN", "-Infinity", "*********"])
