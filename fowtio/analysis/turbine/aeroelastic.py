@@ -57,7 +57,7 @@ def aeroelastic_turbine(
         dof for dof in structure.rotor_dofs if model.dofs == ALL_DOFS or dof in model.dofs
     ]
     extras = model.options.extras
-    locked_azimuth = None if parked is None or idling else parked.azimuth
+    locked_azimuth = None if parked is None or idling or parked.rotor_speed else parked.azimuth
     kinematics = Kinematics(
         structure,
         (*model.tower_modes, *rotor_dofs),
@@ -69,7 +69,8 @@ def aeroelastic_turbine(
     coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
     state = MeanState(kinematics, coordinates, position.get("rotor_speed", 0.0))
     if not has_wind_loads or model.aerodynamics is None:
-        return AeroelasticTurbine(state, all_components=extras.all_components)
+        coasting = parked is not None and parked.idling and parked.rotor_speed != 0
+        return AeroelasticTurbine(state, all_components=extras.all_components, coasting=coasting)
 
     # The air that it meets.
     turbulence = turbulent_wind(operation, structure, model.options)

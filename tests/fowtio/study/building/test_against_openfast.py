@@ -74,12 +74,25 @@ def test_regular_waves(tmp_path, variant):
 
 
 @pytest.mark.parametrize(
+    ("variant", "channel", "to_si"),
+    [("turning_rotor", "PtfmYaw", DEGREE), ("coasting_rotor", "YawBrMxp", 1e3)],
+)
+def test_a_rotor_that_turns_in_calm_air(tmp_path, variant, channel, to_si):
+    """Its gyroscopic moment yaws the floater in head seas. If free, it does not follow the roll."""
+    result = solved(tmp_path, variant)
+    rao = np.abs(result.channels.to_wave[0].T[result.channels.names.index(channel)])
+    found = np.interp(2 * np.pi / PERIOD, result.response.excitation.omega, rao)
+    assert found / to_si == pytest.approx(STORED[variant][channel][1], rel=0.05)
+
+
+@pytest.mark.parametrize(
     ("variant", "channels"),
     [
         ("wind_direction", [*MOTIONS, *TOWER, "GenPwr", "T[1]", "T[2]", "T[3]"]),
         ("efficiencies", ["GenPwr", "RotSpeed", "BldPitch1", "TwrBsFxt", "TwrBsMxt"]),
         ("held_pitch", ["GenPwr", "BldPitch1", "TwrBsFxt"]),  # RotSpeed has a warning
         ("fixed_speed", ["TwrBsFxt", "TwrBsMyt", "TwrBsMxt"]),
+        ("feathered_turning", ["TwrBsFxt", "TwrBsMyt", "TwrBsMxt"]),
         ("parked", ["GenPwr", "RotSpeed", *TOWER]),
     ],
 )
