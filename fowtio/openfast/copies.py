@@ -27,7 +27,7 @@ def copy_deck(deck: Deck, of_model: Iterable[Path], folder: Path) -> Path:
     `of_model` are the files that were read to build its model, such as the coefficients.
     """
     servodyn = deck.servodyn.path if deck.servodyn else None
-    inputs = understood_files(deck, servodyn, of_model)
+    inputs = understood_files(deck, servodyn, of_model) | {deck.path.resolve()}
     copier = Copier(folder, inputs)
     primary = copier.copied(deck.path)
     # These are named without quotes, or by a path on another computer.

@@ -313,7 +313,10 @@ def identified_structure(
     structure = replace(
         _raised(structure, reference_point[2]), platform=platform, reference_point=reference_point
     )
-    notes = (*_notes(best_files.name, structure, mass), *_torsion_alerts(best_files, mass))
+    notes = (
+        *_notes(best_files.name, structure, mass),
+        *_torsion_alerts(best_files, mass, massless),
+    )
     dofs = PLATFORM_DOFS + inputs.modes
     return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
 
@@ -349,11 +352,19 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
         )
 
 
-def _torsion_alerts(files: LinFiles, mass: np.ndarray) -> Iterator[Alert]:
-    """Yield a warning unless the files give the yaw inertia of a turbine with this `mass`."""
+def _torsion_alerts(files: LinFiles, mass: np.ndarray, bare: TurbineStructure) -> Iterator[Alert]:
+    """Yield a warning unless the files give the yaw inertia of a turbine with this `mass`.
+
+    They do so by an output, or by a subtraction that has enough digits. A platform that `init` has
+    derived with the estimate leaves just that estimate.
+    """
     assert files.mass is not None
-    is_alone = np.isclose(files.mass[_YAW, _YAW], mass[_YAW, _YAW], rtol=TOWER_BASE_RTOL)
-    if "yaw" in files.inputs.dofs and not (is_alone or _measures_torsion(files)):
+    inertia, whole = mass[_YAW, _YAW], files.mass[_YAW, _YAW]
+    is_measured = files.inputs.complete and output_index(files.records[0], "TwrBsMzt") is not None
+    is_estimate = np.isclose(inertia, _estimated_yaw_inertia(mass, bare), rtol=TOWER_BASE_RTOL)
+    is_rounded = ROUNDING * whole > TOWER_BASE_RTOL * inertia
+    has_platform = whole > (1 + TOWER_BASE_RTOL) * inertia
+    if has_platform and not is_measured and (is_estimate or is_rounded):
         yield Alert(
             severity=WARNING,
             code="linearisation",
@@ -365,10 +376,6 @@ def _torsion_alerts(files: LinFiles, mass: np.ndarray) -> Iterator[Alert]:
             effect=YAW_INERTIA_RTOL,
             channels=("TwrBsMzt", "YawBrMzp"),
         )
-
-
-def _measures_torsion(files: LinFiles) -> bool:
-    return files.inputs.complete and output_index(files.records[0], "TwrBsMzt") is not None
 
 
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
@@ -461,9 +468,13 @@ def _yaw_inertia(mass: np.ndarray, measured: float, bare: TurbineStructure) -> f
     """
     if np.isfinite(measured):
         return measured
-    estimate = by_symmetry(mass, np.arange(len(mass)) != _YAW, bare)[_YAW, _YAW]
+    estimate = _estimated_yaw_inertia(mass, bare)
     is_plausible = abs(mass[_YAW, _YAW] / estimate - 1) < YAW_INERTIA_RTOL
     return mass[_YAW, _YAW] if is_plausible else estimate
+
+
+def _estimated_yaw_inertia(mass: np.ndarray, bare: TurbineStructure) -> float:
+    return by_symmetry(mass, np.arange(len(mass)) != _YAW, bare)[_YAW, _YAW]
 
 
 def _raised(structure: TurbineStructure, height: float) -> TurbineStructure:

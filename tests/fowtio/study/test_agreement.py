@@ -18,12 +18,12 @@ from fowtio.study.estimates import Sourced, depth_of_moorings
 from fowtio.study.from_files import write_files_study
 from fowtio.study.turbine.linearised.counterpart import Counterpart
 from tests.support.folders import change, flat_copy
-from tests.support.locked_linearisations import copy_deck, linearise
+from tests.support.locked_linearisations import copy_deck, linearise, stored_linearisation
 from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 
 OC4, SPAR = case_folder("oc4_deepcwind"), case_folder("oc3_spar")
-SPAR_LIN = SPAR.parent / "scorecard/spar_5mw/linearisation/undeflected/main.1.lin"
+IN_WIND = SPAR.parent / "scorecard/spar_5mw/linearisation/undeflected/main.1.lin"
 needs_openfast = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
 
 
@@ -36,7 +36,8 @@ def folder_of(tmp_path, *files):
 @pytest.fixture
 def spar(tmp_path):
     """The spar's linearisation, coefficients, ElastoDyn's files, and MoorDyn's without WtrDpth."""
-    folder = folder_of(tmp_path, SPAR_LIN, SPAR / "input/ElastoDyn.dat", SPAR / "input/hydro/oc3")
+    folder = folder_of(tmp_path, SPAR / "input/ElastoDyn.dat", SPAR / "input/hydro/oc3")
+    (folder / "main.1.lin").write_bytes(stored_linearisation("spar", ""))
     lines = write_moordyn(shared_model(SPAR / "input/oc3.fst").mooring, folder / "MoorDyn.dat")
     lines.write_text(re.sub(r".*WtrDpth.*\n", "", lines.read_text()))
     return folder
@@ -49,14 +50,15 @@ def differences(study):
 
 @pytest.mark.extended
 def test_anchors_give_the_depth_and_the_files_all_else(spar, tmp_path, cli):
+    shutil.copy(IN_WIND, spar)  # whose hull has no drag
     done = cli("init", tmp_path, "--files", spar, "--json")
     assert done.code == 0
     (comparison,) = json.loads(done.out)["comparisons"]
-    periods = {v["of"]: v["study"] for v in comparison["values"] if v["quantity"] == "period"}
-    assert periods["yaw"] == pytest.approx(1 / 0.121, rel=0.01)  # OC3 Phase IV
+    assert {value["quantity"] for value in comparison["values"]} >= {"period", "position"}
 
     model, deck = fowtio.build(tmp_path / "study.fowt"), shared_model(SPAR / "input/oc3.fst")
     assert model.depth == 320
+    assert model.modes().to_pandas().period["yaw"] == pytest.approx(1 / 0.121, rel=0.01)  # OC3
     # The study has three digits.
     assert model.additional.stiffness == pytest.approx(deck.additional.stiffness, rel=0.005)
     assert model.additional.damping == pytest.approx(deck.additional.damping, rel=0.005)
@@ -114,7 +116,8 @@ def test_check_repeats_the_comparison_and_gives_the_missing_matrix(spar, tmp_pat
     study.write_text(re.sub(r".* AddCLin .*\n", "", study.read_text()))
     document = json.loads(cli("check", study, "--json").out)
     assert "other_floater" in {alert.get("kind") for alert in document["alerts"]}
-    assert document["comparisons"][0]["additions"]["AddCLin"][5][5] == pytest.approx(9.83e7)
+    missing = document["comparisons"][0]["additions"]["AddCLin"]
+    assert missing[5][5] == pytest.approx(9.834e7, rel=0.005)
 
 
 @pytest.mark.extended

@@ -225,9 +225,9 @@ def test_unknown_dampers_are_estimated(study, oc4):
 
 @pytest.mark.extended
 def test_another_floater_than_the_linearised_one_is_reported(study):
-    assert not warnings_of(fowtio.build(study(FLOATER, WHOLE)))
-    stiffer = fowtio.build(study(FLOATER | {"AddCLin": "0 0 0 0 0 1e8"}, WHOLE))
-    assert "the period of yaw" in warnings_of(stiffer)
+    for values, is_reported in (({}, False), ({"AddCLin": "0 0 0 0 0 1e8"}, True)):
+        notes = fowtio.build(study(FLOATER | values, WHOLE)).source.notes
+        assert ("other_floater" in {getattr(note, "kind", "") for note in notes}) == is_reported
 
 
 @pytest.mark.extended

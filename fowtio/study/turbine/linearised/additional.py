@@ -11,7 +11,7 @@ from model.conventions import move_matrix
 LEAST_STIFFNESS = 0.02  # of the system's, for a term that remains as a difference; 1 % of a period
 _LEAST_STATED = 0.002  # the same, for a term that HydroDyn's load inputs give directly
 _LEAST_DAMPING = 0.001  # of the critical damping
-_HORIZONTAL = [0, 1]
+_HORIZONTAL, _TILTS, _YAW = [0, 1], slice(3, 5), 5
 
 
 def stated_stiffness(both: Counterpart) -> np.ndarray | None:
@@ -33,6 +33,7 @@ def additional_stiffness(both: Counterpart, *, has_same_lines: bool) -> np.ndarr
     noise = LEAST_STIFFNESS * scale + np.abs(both.mooring_uncertainty[:6, :6])
     is_significant = np.abs(stiffness) > noise
     is_significant[_HORIZONTAL, _HORIZONTAL] &= has_same_lines
+    is_significant[_TILTS, _YAW] = False  # a yaw turns the moment of an unbalanced heel
     return _significant(stiffness, is_significant, both.system)
 
 

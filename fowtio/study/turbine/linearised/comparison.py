@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -13,7 +13,7 @@ from fowtio.study.turbine.linearised.additional import additional_damping, addit
 from fowtio.study.turbine.linearised.counterpart import TENSION_RTOL, Counterpart
 from fowtio.study.turbine.linearised.system import LinearisedSystem
 from model.conventions import PLATFORM_DOFS, dof_unit
-from model.dynamics.force import widen
+from model.dynamics.force import ConstantMatrices, widen
 from model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
 from model.turbine.linearisation.reassembly import PairedMode, paired_modes
 
@@ -25,7 +25,7 @@ ANGLE_TOLERANCE = np.radians(0.2)  # also of a horizontal offset over the hub he
 DRAFT_TOLERANCE = 1e-3  # of the hub height
 _TOWER_MODES = ("tower_fa1", "tower_ss1")
 _TILTS = ("heave", "roll", "pitch")
-_HEAVE = 2
+_HEAVE, _YAW = 2, 5
 
 # The inputs of a study that determine each quantity, by the motions
 _HORIZONTAL, _HEELING = ("surge", "sway", "yaw"), ("roll", "pitch")
@@ -193,7 +193,8 @@ def _modes(both: Counterpart) -> Iterator[Compared]:
     system = both.system
     free = np.ix_(system.free, system.free)
     dofs = np.array(system.turbine.dofs)[system.free].tolist()
-    modes = paired_modes(widen(both.of_files, dofs), widen(both.of_model, dofs))
+    files, model = (widen(_conservative(p, both), dofs) for p in (both.of_files, both.of_model))
+    modes = paired_modes(files, model)
     for dof in (*_motions(system), *(dof for dof in _TOWER_MODES if dof in dofs)):
         mode = modes[dof]
         of_files, of_study = mode.squared_frequency
@@ -206,6 +207,18 @@ def _modes(both: Counterpart) -> Iterator[Compared]:
             yield _compared(PERIOD, dof, _period(of_files), _period(of_study), agrees)
         if dof in _TOWER_MODES or system.has_known_load[PLATFORM_DOFS.index(dof)]:
             yield _damping(dof, mode, mode.share(both.possible_drag[free]))
+
+
+def _conservative(equations: ConstantMatrices, both: Counterpart) -> ConstantMatrices:
+    """Return equations without the platform's stiffness terms that no spring could have.
+
+    Such terms, as of the rotor's torque, make two modes of equal period sensitive to any error. A
+    yaw also turns the moment of an unbalanced heel, which leaves only the moorings' true coupling.
+    """
+    stiffness = np.array(equations.stiffness)
+    stiffness[3:5, _YAW] = both.moorings.stiffness[3:5, _YAW]
+    stiffness[:6, :6] = (stiffness[:6, :6] + stiffness[:6, :6].T) / 2
+    return replace(equations, stiffness=stiffness)
 
 
 def _period(squared_frequency: float) -> float:

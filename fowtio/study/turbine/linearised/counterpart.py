@@ -29,7 +29,7 @@ MOORDYN_RTOL = 0.3  # of its linearised stiffness, at best; its nodes touch the 
 FEW_DIGITS_FACTOR = 10  # on that error, because the stiff segments cancel in their condensation
 MAP_RTOL = 0.3  # of the error that its steps cause
 LIFT_RTOL = 0.03  # of the buoyancy
-_HORIZONTAL, _HEAVE, _TILTS, _YAW = [0, 1], 2, slice(3, 5), 5
+_HORIZONTAL, _HEAVE, _YAW = [0, 1], 2, 5
 
 
 @dataclass(frozen=True, eq=False)
@@ -63,8 +63,6 @@ class Counterpart:
         stiffness -= system.bending_inertia
         if system.has_floater:
             stiffness -= self._false_stiffness
-            # OpenFAST turns the heel with the yaw, but not the hydrostatic moment that balances it.
-            stiffness[_TILTS, _YAW] = self.of_model.stiffness[_TILTS, _YAW]
         force = None if system.acceleration is None else mass @ system.acceleration
         dofs = system.turbine.dofs
         return ConstantMatrices(
@@ -90,8 +88,14 @@ class Counterpart:
             *([model.additional] if model.additional else []),
         ]
         water = self._sum([system.about_reference_point(part) for part in parts])
-        angles = system.turbine.point[3:6]
-        return _in_fixed_axes(water, euler_axes(angles) if system.has_euler_angles else np.eye(3))
+        if not system.has_euler_angles:
+            return water
+        # From OpenFAST 4 on, HydroDyn turns the hydrostatic moment with the yaw.
+        buoyancy, _ = system.about_reference_point(parts[0]).static(system.turbine.point)
+        stiffness = np.array(water.stiffness)
+        stiffness[3:6, _YAW] -= np.cross([0.0, 0.0, 1.0], buoyancy[3:6])
+        turning = replace(water, stiffness=stiffness)
+        return _in_fixed_axes(turning, euler_axes(system.turbine.point[3:6]))
 
     @cached_property
     def moorings(self) -> ConstantMatrices:
