@@ -122,6 +122,13 @@ def _values(
 def _limits(row: LinFiles, both: Counterpart, *, has_damping: bool) -> Iterator[str | Alert]:
     """Yield what the files leave open about AddCLin and AddBLin."""
     system = both.system
+    if system.distorted_by == "members":
+        yield row.warning(
+            "members",
+            "Wave loads and natural periods may be wrong, because the study lacks the members with"
+            " ballast or added mass that the linearised hull has.",
+            "Add HydroDyn's file.",
+        )
     if system.body_damping is not None:  # the load inputs of HydroDyn give both
         return
     if has_damping:

@@ -116,7 +116,7 @@ def with_turbine(
 
     # Even if the blade model replaces the matrices, the files give parts of the turbine.
     replaced = [row for row in files if _is_replaced(row, by_blades)]
-    linearised = _linearised(model, study, deck, known, files, control.closed_loop, replaced)
+    linearised = _linearised(model, study, modules, known, files, control.closed_loop, replaced)
     assembly = _Assembly(study, modules, files, control, linearised, by_blades, notes)
     model = assembly.with_linearised_parts(model)
     model = assembly.with_wind_loads(model)
@@ -393,7 +393,7 @@ def _tabulated(
 def _linearised(
     model: Model,
     study: Study,
-    deck: Deck | None,
+    modules: Modules,
     known: KnownTurbine,
     files: Sequence[LinFiles],
     closed_loop: bool,
@@ -417,8 +417,9 @@ def _linearised(
         )
 
     # Files without a deck of their own are compared with the study's turbine and floater.
+    deck = modules if isinstance(modules, Deck) else None
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
-    of_study = Candidates(known, floater)
+    of_study = Candidates(known, floater, hydrodyn=modules.hydrodyn)
     found = _Linearised(points={}, rotors=[], loads={}, load_alerts=[], problems={}, systems=[])
     for lin_files in files:
         candidates, notes = _candidates(lin_files, deck, of_study)
@@ -466,7 +467,8 @@ def _candidates(
     made_by = read_deck(path)
     notes += deck_alerts(files, made_by)
     turbine = KnownTurbine(structure=made_by.elastodyn.structure, elastodyn=made_by.elastodyn)
-    return Candidates(turbine, partial(subtracted_parts, made_by), certain=True), notes
+    floater = partial(subtracted_parts, made_by)
+    return Candidates(turbine, floater, certain=True, hydrodyn=made_by.hydrodyn), notes
 
 
 def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:

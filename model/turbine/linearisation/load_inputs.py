@@ -24,6 +24,7 @@ from model.turbine.structure.tower import TOWER_MODES, polynomial
 
 TOWER_BASE_LOADS = tuple(f"TwrBs{kind}{axis}t" for kind in "FM" for axis in "xyz")
 KILO = 1e3  # ElastoDyn writes loads in kN and kN m
+_NO_MEMBERS = 3e-6  # of the whole mass
 _DRIVES = {"nacelle_yaw": "ED Yaw moment", "generator_azimuth": "ED Generator torque"}
 
 
@@ -154,30 +155,38 @@ class LoadInputs:
         It is None if members contribute, or unless one potential-flow body lies at the reference
         point of the platform, which makes the matrix symmetric.
         """
-        if not self.complete:
-            return None
+        return None if self.member_share > _NO_MEMBERS else self._body_added_mass
 
+    @cached_property
+    def member_share(self) -> float:
+        """The ballast and added mass of HydroDyn's members over the whole mass; 0 if unknown."""
+        if not self.complete:
+            return 0.0
         # An acceleration of HydroDyn's mesh alone loads the platform with minus its added mass.
-        body, members = (
-            self._resistance(mesh, r"\w+ acceleration") for mesh in ("WAMIT", "Morison")
-        )
-        size = np.sqrt(np.diag(self.mass_rows)[:6])  # makes translations and rotations comparable
-        total_mass = size[0] ** 2
-        members_contribute = np.abs(members[:3]).sum() > 1e-5 * total_mass
-        if body.shape != (6, 6) or members_contribute:
+        members = self._resistance("Morison", r"\w+ acceleration")
+        return float(np.abs(members[:3]).sum() / 3 / self.mass_rows[0, 0])
+
+    @cached_property
+    def _body_added_mass(self) -> NDArray | None:
+        """The added mass (6, 6) of a single potential-flow body at the reference point, or None."""
+        body = self._resistance("WAMIT", r"\w+ acceleration") if self.complete else None
+        if body is None or body.shape != (6, 6):
             return None
+        size = np.sqrt(np.diag(self.mass_rows)[:6])  # makes translations and rotations comparable
         asymmetry = np.abs((body - body.T) / np.outer(size, size)).max()
         return body if asymmetry < 0.01 else None
 
     @cached_property
     def body_damping(self) -> NDArray | None:
-        """AddBLin (6, 6), without the drag of members; None if the `added_mass` is."""
-        return None if self.added_mass is None else self._resistance("WAMIT", r"\w+ velocity")
+        """AddBLin (6, 6), without the drag of members; None unless there is one such body."""
+        if self._body_added_mass is None:
+            return None
+        return self._resistance("WAMIT", r"\w+ velocity")
 
     @cached_property
     def body_stiffness(self) -> NDArray | None:
-        """The sum (6, 6) of hydrostatic stiffness and AddCLin; None if the `added_mass` is."""
-        if self.added_mass is None:
+        """The sum (6, 6) of hydrostatic stiffness and AddCLin; None as for `body_damping`."""
+        if self._body_added_mass is None:
             return None
         stiffness = self._resistance("WAMIT", "(translation displacement|orientation)")
         # A translation of the mesh alone gives the buoyancy a lever, so symmetry gives these terms.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -24,7 +24,7 @@ MASS_RTOL = 0.02
 ANGLE_TOLERANCE = np.radians(0.2)  # also of a horizontal offset over the hub height
 DRAFT_TOLERANCE = 1e-3  # of the hub height
 _TOWER_MODES = ("tower_fa1", "tower_ss1")
-_TILTS = ("heave", "roll", "pitch")
+_DISTORTED = {"SubDyn": ("heave", "roll", "pitch"), "members": ("heave", "roll", "pitch", "yaw")}
 _HEAVE, _YAW = 2, 5
 
 # The inputs of a study that determine each quantity, by the motions
@@ -136,11 +136,15 @@ def compare(system: LinearisedSystem, model: Model) -> Comparison:
     values = list(_modes(both))
     if system.has_floater:
         values += [*_positions(both), *_masses(both), *_tensions(both)]
+    distorted = _DISTORTED.get(system.distorted_by, ())
+    differing = (value for value in values if not value.agrees)
+    unconfirmed = [v for v in differing if v.quantity == PERIOD and v.of in distorted]
+    values = [value for value in values if value not in unconfirmed]
     return Comparison(
         files=system.name,
         wind_speed=system.wind_speed,
         values=tuple(values),
-        omitted=_omitted(system),
+        omitted=_omitted(system, unconfirmed),
         additions=_additions(both, {value.quantity for value in values if not value.agrees}),
     )
 
@@ -157,23 +161,23 @@ def _additions(both: Counterpart, differing: set[str]) -> dict[str, np.ndarray]:
     return {name: matrix for name, matrix in matrices.items() if matrix.any()}
 
 
-def _omitted(system: LinearisedSystem) -> str:
+def _omitted(system: LinearisedSystem, unconfirmed: Sequence[Compared]) -> str:
     if not system.has_floater:
         return "The files confirm only the turbine, on their own support, and not the floater."
-    if system.has_elastic_hull:
-        return "The files do not confirm heave, roll and pitch, which SubDyn linearises poorly."
+    sentences = []
+    if motions := ", ".join(dict.fromkeys(value.of for value in unconfirmed)):
+        part = "SubDyn" if system.distorted_by == "SubDyn" else "filled or buoyant members"
+        sentences.append(f"The files do not confirm {motions}: OpenFAST linearises {part} poorly.")
     if system.lines == "MoorDyn":
-        return "The files do not confirm the lines' stiffness, which MoorDyn linearises poorly."
+        sentences.append("MoorDyn's linearised stiffness is too uncertain to confirm the lines.")
     if system.lines == "none":
-        return "The files have no moorings."
-    return ""
+        sentences.append("The files have no moorings.")
+    return " ".join(sentences)
 
 
 def _motions(system: LinearisedSystem) -> list[str]:
     """Return the platform motions that can be compared."""
-    free = [dof for dof, is_free in zip(PLATFORM_DOFS, system.free, strict=False) if is_free]
-    unreliable = _TILTS if system.has_elastic_hull else ()
-    return [dof for dof in free if system.has_floater and dof not in unreliable]
+    return np.array(PLATFORM_DOFS)[system.free[:6] & system.has_floater].tolist()
 
 
 def _compared(quantity: str, dof: str, files: float, study: float, agrees: bool) -> Compared:

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from fowtio.alerts import Alert
+from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.study.turbine.lin_files import FAST7, LinFiles
 from fowtio.study.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
 from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
@@ -43,11 +44,14 @@ class Candidates:
     ----------
     certain : bool
         Whether `turbine` and `floater` are those of the deck that made the files.
+    hydrodyn : HydroDyn or None
+        That of the floater, if it has one.
     """
 
     turbine: KnownTurbine
     floater: Floater
     certain: bool = False
+    hydrodyn: HydroDyn | None = None
     masses: list[Below] = field(default_factory=list)
     damping: list[np.ndarray] = field(default_factory=list)
 

@@ -19,6 +19,7 @@ from model.turbine.structure.frame import Frame, displaced_point
 from model.turbine.structure.matrices import structural_matrices
 
 Lines = Literal["MAP++", "MoorDyn", "unknown", "none"]
+MEMBER_SHARE = 0.01  # of the whole mass; less is that of braces, which change no period
 _SURGE, _HEAVE = 0, 2
 
 
@@ -51,6 +52,9 @@ class LinearisedSystem:
         Whether the deck that made the files is known, so that the study may have another floater.
     has_floater : bool
         Whether the support is a hull in water, which can be compared with that of a study.
+    distorted_by : {"SubDyn", "members", ""}
+        What makes the linearised hydrostatics unreliable: SubDyn, or the ballast and buoyancy of
+        HydroDyn's members. With filled members, OC4 pitches in 21 instead of 26 s.
     lines : {"MAP++", "MoorDyn", "unknown", "none"}
         What gave the stiffness of the moorings.
     tensions : dict
@@ -75,7 +79,7 @@ class LinearisedSystem:
     body_damping: np.ndarray | None
     has_deck: bool
     has_floater: bool
-    has_elastic_hull: bool
+    distorted_by: Literal["SubDyn", "members", ""]
     lines: Lines
     tensions: dict[int, float]
 
@@ -132,7 +136,11 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         body_damping=files.inputs.body_damping,
         has_deck=linearised.candidates.certain,
         has_floater=_has_floater(linearised),
-        has_elastic_hull=files.links("SubDyn"),
+        distorted_by="SubDyn"
+        if files.links("SubDyn")
+        else "members"
+        if _has_members(linearised)
+        else "",
         lines=_lines(linearised),
         tensions=files.tensions,
     )
@@ -164,6 +172,14 @@ def _has_floater(linearised: LinearisedTurbine) -> bool:
     if not files.links("HydroDyn") or files.has_dampers:
         return False
     return files.has_mooring_module or linearised.masses.has_study_floater
+
+
+def _has_members(linearised: LinearisedTurbine) -> bool:
+    """Return whether HydroDyn's members have added ballast or buoyancy to the linearised hull."""
+    hydrodyn = linearised.candidates.hydrodyn
+    if linearised.files.inputs.complete or hydrodyn is None:
+        return linearised.files.inputs.member_share > MEMBER_SHARE
+    return bool(hydrodyn.fillings or hydrodyn.members.floating)
 
 
 def _lines(linearised: LinearisedTurbine) -> Lines:
