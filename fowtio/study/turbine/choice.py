@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -84,6 +84,7 @@ def why_matrices(
     study: Study,
     deck: Deck | None,
     files: Sequence[LinFiles],
+    pitches: Mapping[LinFiles, float],
     *,
     has_control: bool,
     has_table: bool,
@@ -92,8 +93,9 @@ def why_matrices(
 
     The blade model is the default, because it is the more accurate one
     (docs/validation/linearisations.md). `model` has AeroDyn's blades if the study gives them.
-    `has_control` says whether a controller or a schedule sets rotor speed and blade pitch, and
-    `has_table` whether there is a rotor performance table.
+    `pitches` are the blade pitches of the files in wind, or NaN. `has_control` says whether a
+    controller or a schedule sets rotor speed and blade pitch, and `has_table` whether there is a
+    rotor performance table.
 
     Raises
     ------
@@ -103,7 +105,7 @@ def why_matrices(
     wanted = study.options.turbine_model
     if wanted == MATRICES:
         return f"TurbineModel is {MATRICES}"
-    obstacle = _obstacle(model, study, files, has_control, has_table)
+    obstacle = _obstacle(model, study, files, pitches, has_control, has_table)
     if obstacle and wanted == BLADES:
         text = f"TurbineModel is {BLADES}, but {obstacle}. Add what is missing, or remove the line"
         raise CaseError([Problem(text, study.path)])
@@ -114,7 +116,12 @@ def why_matrices(
 
 
 def _obstacle(
-    model: Model, study: Study, files: Sequence[LinFiles], has_control: bool, has_table: bool
+    model: Model,
+    study: Study,
+    files: Sequence[LinFiles],
+    pitches: Mapping[LinFiles, float],
+    has_control: bool,
+    has_table: bool,
 ) -> str:
     """Return a clause on what the blade model lacks; empty if it lacks nothing."""
     in_wind = [row for row in files if row.entry.wind_speed > 0]
@@ -137,6 +144,6 @@ def _obstacle(
         return f"the rotor does not turn in {standing[0].name}"
     is_fitted = model.aerodynamics is None
     for row in in_wind:
-        if np.isnan(row.blade_pitch(np.nan)) and not (is_fitted and row.gives_rotor_loads):
+        if np.isnan(pitches[row]) and not (is_fitted and row.gives_rotor_loads):
             return f"the blade model needs BldPitch1 among the outputs of {row.name}"
     return ""

@@ -293,16 +293,16 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
 
 
 def motion_alerts(files: LinFiles, hub_height: float) -> Iterator[Alert]:
-    """Yield a warning if the floater moved while it was linearised."""
+    """Yield a warning if the floating turbine moved while it was linearised."""
     dofs, _, rates = mechanical_dofs(files.records[0])
     velocities = np.array([record.state_point[rates] for record in files.records])
-    levers = np.repeat([1.0, hub_height], 3)
+    levers = np.array([1.0, 1.0, 1.0, hub_height, hub_height, 0.0])  # of the hub
     speed = np.abs(levers * reindex(velocities, dofs, PLATFORM_DOFS)).max()
     if speed > _STEADY_FROUDE * np.sqrt(STANDARD_GRAVITY * hub_height):
         yield files.warning(
             "moving",
             "The damping and the wind loads that fowtio takes from the .lin files are uncertain,"
-            f" because the floater moved at up to {speed:.2g} m/s while it was linearised.",
+            f" because the turbine moved at up to {speed:.2g} m/s while it was linearised.",
             "Linearise in a steady state, as fowtio linearise does.",
             speed,
         )

@@ -51,7 +51,7 @@ from fowtio.study.turbine.linearised.masses import Candidates
 from fowtio.study.turbine.linearised.rotor import aerodynamic_loads, free_rotor
 from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
-from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
+from fowtio.study.turbine.structure import KnownTurbine, blade_pitches, tower_alerts
 from model.turbine.aero.performance import RotorTable, spinning_inertia
 from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
@@ -111,13 +111,16 @@ def with_turbine(
     control = _control(model, study, modules, files)
     has_control = control.controller is not None
     has_table = (control.table or model.thrust_table) is not None
-    reason = why_matrices(model, study, deck, files, has_control=has_control, has_table=has_table)
+    pitches = blade_pitches(files, known)
+    reason = why_matrices(
+        model, study, deck, files, pitches, has_control=has_control, has_table=has_table
+    )
     by_blades = not reason
 
     # Even if the blade model replaces the matrices, the files give parts of the turbine.
     replaced = [row for row in files if _is_replaced(row, by_blades)]
     linearised = _linearised(model, study, modules, known, files, control.closed_loop, replaced)
-    assembly = _Assembly(study, modules, files, control, linearised, by_blades, notes)
+    assembly = _Assembly(study, modules, files, control, linearised, by_blades, notes, pitches)
     model = assembly.with_linearised_parts(model)
     model = assembly.with_wind_loads(model)
     usable = list(linearised.points)
@@ -151,12 +154,8 @@ class _Assembly:
     linearised: _Linearised
     by_blades: bool
     notes: list[str | Alert]
+    pitches: dict[LinFiles, float]
     contributions: list[str] = field(default_factory=list)
-    pitches: dict[LinFiles, float] = field(init=False)
-
-    def __post_init__(self) -> None:
-        in_wind = (row for row in self.files if row.entry.wind_speed > 0)
-        self.pitches = {row: row.blade_pitch(np.nan) for row in in_wind}
 
     @property
     def _deck(self) -> Deck | None:

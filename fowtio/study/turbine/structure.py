@@ -12,6 +12,7 @@ import scipy
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import CaseError, Problem
 from fowtio.formats.deck.turbine.elastodyn import ElastoDyn
+from fowtio.formats.openfast.input import read_input
 from fowtio.study.parts import GEOMETRY
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_files import FAST7, LinFiles
@@ -29,7 +30,7 @@ from model.turbine.linearisation.equivalent import (
 from model.turbine.linearisation.mbc import mean_mass
 from model.turbine.linearisation.separation import is_turbine_mass
 from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.turbine import WIND_INPUT, mechanical_dofs, output_index
+from model.turbine.linearisation.turbine import GENERATOR, WIND_INPUT, mechanical_dofs, output_index
 from model.turbine.structure.frame import with_platform
 from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
 from model.turbine.structure.tower import TOWER_MODES
@@ -42,6 +43,7 @@ TOWER_RTOL = 0.1  # of its stiffness; gravity and air change it by up to 5 %
 ROUNDING = 5e-4  # of a number with four digits
 _FORE_AFT = np.ix_([0, 4], [0, 4])
 _YAW = 5
+_SAME_SPEED = 1e-3  # relative; the header of a .lin file has four decimals
 _STEP = 1e-4  # m, for derivatives
 CONTENTS = {
     "turbine": "the turbine alone",
@@ -165,6 +167,20 @@ class KnownTurbine:
         return scipy.optimize.minimize_scalar(
             squared_tower_force, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}
         ).x
+
+
+def blade_pitches(files: Sequence[LinFiles], known: KnownTurbine) -> dict[LinFiles, float]:
+    """Return the blade pitch [rad] of each linearisation in wind; NaN if it is unknown.
+
+    ElastoDyn's file states it for a single linearisation, if it has the same fixed rotor speed.
+    """
+    in_wind = [row for row in files if row.entry.wind_speed > 0]
+    elastodyn, stated = known.elastodyn, np.nan
+    if elastodyn is not None and len(in_wind) == 1 and GENERATOR not in in_wind[0].inputs.dofs:
+        is_same = np.isclose(elastodyn.rotor_speed, in_wind[0].rotor_speed, rtol=_SAME_SPEED)
+        is_fixed = not read_input(elastodyn.path).flag("GenDOF", True)
+        stated = elastodyn.blade_pitch if is_same and is_fixed else np.nan
+    return {row: row.blade_pitch(stated) for row in in_wind}
 
 
 def tower_alerts(

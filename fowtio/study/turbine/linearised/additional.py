@@ -30,7 +30,7 @@ def additional_stiffness(both: Counterpart, *, has_same_lines: bool) -> np.ndarr
     if (stiffness := stated_stiffness(both)) is not None:
         return _significant(stiffness, np.abs(stiffness) > _LEAST_STATED * scale, both.system)
     stiffness = both.excess.stiffness[:6, :6]
-    noise = LEAST_STIFFNESS * scale + np.abs(both.mooring_uncertainty[:6, :6])
+    noise = LEAST_STIFFNESS * scale + np.abs(both.stiffness_uncertainties).sum(axis=0)[:6, :6]
     is_significant = np.abs(stiffness) > noise
     is_significant[_HORIZONTAL, _HORIZONTAL] &= has_same_lines
     is_significant[_TILTS, _YAW] = False  # a yaw turns the moment of an unbalanced heel

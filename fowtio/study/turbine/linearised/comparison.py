@@ -24,7 +24,7 @@ MASS_RTOL = 0.02
 ANGLE_TOLERANCE = np.radians(0.2)  # also of a horizontal offset over the hub height
 DRAFT_TOLERANCE = 1e-3  # of the hub height
 _TOWER_MODES = ("tower_fa1", "tower_ss1")
-_DISTORTED = {"SubDyn": ("heave", "roll", "pitch"), "members": ("heave", "roll", "pitch", "yaw")}
+_DISTORTED = {"SubDyn": PLATFORM_DOFS, "members": ("heave", "roll", "pitch", "yaw")}
 _HEAVE, _YAW = 2, 5
 
 # The inputs of a study that determine each quantity, by the motions
@@ -151,7 +151,7 @@ def compare(system: LinearisedSystem, model: Model) -> Comparison:
 
 def _additions(both: Counterpart, differing: set[str]) -> dict[str, np.ndarray]:
     """Return the matrices that would mend the `differing` quantities, unless these rule it out."""
-    if not both.system.has_floater or differing & {MASS, TENSION}:
+    if not both.system.has_floater or both.system.distorted_by or differing & {MASS, TENSION}:
         return {}
     matrices = {}
     if PERIOD in differing:
@@ -205,9 +205,9 @@ def _modes(both: Counterpart) -> Iterator[Compared]:
         if mode.squared_frequency.max() < SLOWEST_SUPPORT**2:
             continue
         # A period changes half as much as ω².
-        of_lines = abs(mode.share(both.mooring_uncertainty[free]))
-        agrees = abs(of_files - of_study) <= 2 * PERIOD_RTOL * abs(of_study) + of_lines
-        if of_lines < 2 * PERIOD_RTOL * abs(of_study) or not agrees:
+        doubt = sum(abs(mode.share(matrix[free])) for matrix in both.stiffness_uncertainties)
+        agrees = abs(of_files - of_study) <= 2 * PERIOD_RTOL * abs(of_study) + doubt
+        if doubt < 2 * PERIOD_RTOL * abs(of_study) or not agrees:
             yield _compared(PERIOD, dof, _period(of_files), _period(of_study), agrees)
         if dof in _TOWER_MODES or system.has_known_load[PLATFORM_DOFS.index(dof)]:
             yield _damping(dof, mode, mode.share(both.possible_drag[free]))

@@ -28,6 +28,7 @@ TENSION_RTOL = 0.02  # it stands for 1 m of depth on catenaries, and includes Mo
 MOORDYN_RTOL = 0.3  # of its linearised stiffness, at best; its nodes touch the seabed one by one
 FEW_DIGITS_FACTOR = 10  # on that error, because the stiff segments cancel in their condensation
 MAP_RTOL = 0.3  # of the error that its steps cause
+WIND_RTOL = 0.5  # of the stiffness of wind loads that no output gives
 LIFT_RTOL = 0.03  # of the buoyancy
 _HORIZONTAL, _HEAVE, _YAW = [0, 1], 2, 5
 
@@ -183,8 +184,15 @@ class Counterpart:
     # --- what the files leave uncertain -----------------------------------------------------------
 
     @cached_property
-    def mooring_uncertainty(self) -> np.ndarray:
-        """How far the stiffness (dofs, dofs) of the linearised lines may be from the model's."""
+    def stiffness_uncertainties(self) -> tuple[np.ndarray, np.ndarray]:
+        """The possible errors (dofs, dofs) of the stiffness of the lines and of the wind loads."""
+        turbine = self.system.turbine
+        of_wind = turbine.stiffness - weight_slopes(turbine.dofs, turbine.mass, self.model.gravity)
+        is_modelled = np.pad(~self.system.has_known_load, (0, len(of_wind) - 6))
+        return self._mooring_uncertainty, WIND_RTOL * of_wind * is_modelled[:, None]
+
+    @property
+    def _mooring_uncertainty(self) -> np.ndarray:
         if self.system.lines != "MoorDyn":
             return MAP_RTOL * self._map_error
         least = MOORDYN_RTOL * (FEW_DIGITS_FACTOR if self.system.has_few_digits else 1)
