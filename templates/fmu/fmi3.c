@@ -167,7 +167,7 @@ FUNCTION(fmi3Reset, (fmi3Instance c))
 
 FUNCTION(fmi3GetFloat64, (fmi3Instance c, REFERENCES, fmi3Float64 *value, size_t count))
 {
-    ENTER(fmi3GetFloat64, FW_INITIALISING | FW_RUNNING | FW_TERMINATED);
+    ENTER(fmi3GetFloat64, FW_ANY);
     if (count != n) fw_error(s, "All variables are scalars: as many values as references are needed.");
     return STATUS(count == n && fw_get_real(s, vr, n, value));
 }
@@ -181,7 +181,7 @@ FUNCTION(fmi3SetFloat64, (fmi3Instance c, REFERENCES, const fmi3Float64 *value, 
 
 FUNCTION(fmi3GetInt32, (fmi3Instance c, REFERENCES, fmi3Int32 *value, size_t count))
 {
-    ENTER(fmi3GetInt32, FW_INITIALISING | FW_RUNNING | FW_TERMINATED);
+    ENTER(fmi3GetInt32, FW_ANY);
     return STATUS(count == n && fw_get_integer(s, vr, n, value));
 }
 

@@ -183,6 +183,18 @@ static int fw_kind(const fw_instance *s, uint32_t vr)
 /* Its position among the values of its kind. */
 static int fw_position(const fw_instance *s, uint32_t vr) { return s->model.d.variables.index[vr]; }
 
+/* Whether a real variable has a value now. Before the initialisation, only those with a start value have one, which FMI 3
+   lets the importer read (FMI 3.0, "State: Instantiated"). */
+static int fw_may_get(fw_instance *s, uint32_t vr)
+{
+    const int kind = fw_kind(s, vr), has_start = kind == V_INPUT || kind == V_PARAMETER || kind == V_CONSTANT;
+    if (kind == V_KINDS || kind == V_INTEGER) fw_error(s, "There is no real variable with value reference %lu.", (unsigned long)vr);
+    else if (s->model.v->phase == FW_INSTANTIATED && !has_start)
+        fw_error(s, "The variable with value reference %lu has no start value: read it after the initialisation has begun.", (unsigned long)vr);
+    else return 1;
+    return 0;
+}
+
 static int fw_get_real(fw_instance *s, const uint32_t *vr, size_t n, double *value)
 {
     fw_model *m = &s->model;
@@ -193,13 +205,10 @@ static int fw_get_real(fw_instance *s, const uint32_t *vr, size_t n, double *val
         return 0;
     }
     for (i = 0; i < n; i++) {
-        int k, kind = fw_kind(s, vr[i]);
-        if (kind == V_KINDS || kind == V_INTEGER) {
-            fw_error(s, "There is no real variable with value reference %lu.", (unsigned long)vr[i]);
-            return 0;
-        }
+        int k;
+        if (!fw_may_get(s, vr[i])) return 0;
         k = fw_position(s, vr[i]);
-        switch (kind) {
+        switch (fw_kind(s, vr[i])) {
         case V_TIME: value[i] = m->v->time; break;
         case V_INPUT: value[i] = m->input[k]; break;
         case V_PARAMETER: value[i] = m->parameter[k]; break;

@@ -11,6 +11,7 @@ from pathlib import Path
 import fmpy
 import numpy as np
 import pytest
+from fmpy.fmi1 import FMICallException
 from fmpy.simulation import instantiate_fmu
 
 from fowtio.errors import ModelError
@@ -343,3 +344,31 @@ def test_a_stored_state_restores_the_turbulence(two_points, tmp_path):
         found += fmu.getReal([reference["Position"]])
     fmu.freeInstance()
     assert found[0] == found[2] != found[1]
+
+
+@pytest.mark.extended  # it compiles the runtime of FMI 3
+@pytest.mark.parametrize("interface", ["CoSimulation", "ModelExchange"])
+def test_fmi3_returns_its_start_values_before_the_initialisation(interface, tmp_path):
+    """FMI 3.0, "State: Instantiated": they are those of modelDescription.xml, or those set."""
+    path = write_fmu(scheduled(), tmp_path / "scheduled.fmu", version="3.0")
+    description = fmpy.read_model_description(path)
+    variables = {variable.name: variable for variable in description.modelVariables}
+    starts = {name: float(v.start) for name, v in variables.items() if v.start is not None}
+    fmu = instantiate_fmu(fmpy.extract(path, tmp_path / "unpacked"), description, interface)
+
+    def get(name: str) -> float:
+        return getattr(fmu, f"get{variables[name].type}")([variables[name].valueReference])[0]
+
+    assert {variables[name].type for name in starts} == {"Float64", "Int32"}
+    assert {name: get(name) for name in starts} == starts
+    for name in variables.keys() - starts:  # time, outputs, states and their derivatives
+        with pytest.raises(FMICallException):
+            get(name)
+
+    changed = {"Sea.Hs": 2.5, "Sea.Seed": 7, "Force": -3.0, "Wind.Speed": 12.0}
+    for name, value in changed.items():
+        getattr(fmu, f"set{variables[name].type}")([variables[name].valueReference], [value])
+    assert {name: get(name) for name in starts} == starts | changed
+    fmu.reset()
+    assert {name: get(name) for name in starts} == starts
+    fmu.freeInstance()
