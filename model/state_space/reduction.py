@@ -337,7 +337,10 @@ def reduce_equations(
         targets = {}
         for name, column in inputs.items():
             force = reindex(exact_waves.at(omega, column), exact_waves.names, to_fit.names)
-            targets[name] = force_targets(equations, fitted, omega, force, to_fit.names, data)
+            corrected = to_fit.at(omega, column)
+            targets[name] = force_targets(
+                equations, fitted, omega, force, corrected, to_fit.names, data
+            )
         shift = LONG_SHIFT / frequency_factor(waves.time_scale) if long_shift else 0.0
         excitation = _wave_fits(to_fit, columns, targets, shift, call, robust=not jointly)
     else:

@@ -39,6 +39,7 @@ _FOLLOWED = 0.05  # relative change of a response by the error of the radiation 
 # of a wave filter. The filter cannot make up for the radiation fit there, so the limit is lower.
 _NARROW = 0.02
 _FOLLOWED_IN_PEAK = 0.015
+_INHERITED = 0.007  # weighted error from the other fits: half of what a wave filter may have
 _PLATFORM_UNITS = ("m",) * 3 + ("rad",) * 3
 # Frequencies about each end of the data and about each resonance, relative to them
 _AROUND_ENDS = 1 + np.linspace(-0.02, 0.02, 17)
@@ -268,13 +269,15 @@ def force_targets(
     fitted: LinearEquations,
     omega: NDArray,
     force: NDArray,
+    corrected: NDArray,
     names: tuple[str, ...],
     data: NDArray,
 ) -> ForceTargets:
     """Return the exact responses to a wave force, which the fitted equations are to reproduce.
 
     The `force` (frequencies, loads) at omega [rad/s] consists of the loads with these `names`.
-    `data` are the frequencies of the hydrodynamic coefficients.
+    `corrected` is the same with the loads that make up for errors of the fitted remainder and
+    rotor. `data` are the frequencies of the hydrodynamic coefficients.
     """
 
     def gain_of(equations: LinearEquations, loss_factor: float = 0.0) -> NDArray:
@@ -298,18 +301,41 @@ def force_targets(
     used, reciprocal_response = _relevant(response, valid, exact.outputs.units, at_nodes)
     response = response[:, used]
     valid = valid[:, used]
+    inverse_size = valid / np.where(valid, response, 1.0)  # 1 / response, or 0 if not valid
 
     # Where a response is too small to be relevant, it keeps a weight in proportion to its size.
     relevant = reciprocal_response != 0
-    weight = np.minimum(np.abs(response) / (SMALL * np.abs(response[at_nodes]).max(axis=0)), 1.0)
+    size = np.abs(response)
+    by_size = np.minimum(size / (SMALL * size[at_nodes].max(axis=0)), 1.0)
+    weight = np.maximum(by_size, relevant)
+    phase_weight = np.maximum(by_size, PHASE_WEIGHT * relevant)
+
+    # The fits of remainder and rotor leave these relative errors, even with a perfect wave filter.
+    other_fits = gain_of(replace(fitted, radiation=exact.radiation))[:, used]
+    difference = np.einsum("ncl,nl->nc", other_fits, corrected) - response
+    factor = _attainable(weight, np.abs(difference * inverse_size), size * valid)
     return ForceTargets(
         omega=omega,
         gain=gain_of(fitted)[:, used],
-        inverse_size=valid / np.where(valid, response, 1.0),  # 1 / response, or 0 if not valid
+        inverse_size=inverse_size,
         data=at_nodes,
-        weight=np.maximum(weight, relevant),
-        phase_weight=np.maximum(weight, PHASE_WEIGHT * relevant),
+        weight=factor * weight,
+        phase_weight=factor * phase_weight,
     )
+
+
+def _attainable(weight: NDArray, inherited: NDArray, size: NDArray) -> NDArray:
+    """Return factors up to 1 on the weights of responses, with which a wave filter can meet them.
+
+    All arrays are (frequencies, channels). The other fits refer their errors to `SMALL` times the
+    peak of a response, so they can leave a large relative error, `inherited`, where its `size` is
+    far below that. No wave force removes this error, and Lawson's reweighting would give up all
+    other frequencies for it. The weight therefore falls until the weighted error is `_INHERITED`,
+    but never below the weight that the other fits and the check of a state space use.
+    """
+    wanted = _INHERITED / np.maximum(weight * inherited, _INHERITED)
+    least_weight = np.minimum(size / (SMALL * size.max(axis=0)), weight)
+    return np.maximum(wanted, least_weight / np.where(weight > 0, weight, 1.0))
 
 
 def _radiation_tolerance(response: NDArray, damped: NDArray) -> NDArray:

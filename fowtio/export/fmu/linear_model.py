@@ -30,6 +30,7 @@ from fowtio.export.state_space.fit import (
     fitting_settings,
     heading_columns,
     solved_case,
+    with_line_resonances,
 )
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import operating_point_alerts, require_stable
@@ -302,11 +303,8 @@ def _solved(
     for case in cases:
         try:
             (result,) = solve_cases(operating_points, [case])
-            lines = result.response.lines
-            if case in required and lines is not None and lines.resolved:
-                # Weakly damped lines have resonances between the frequencies of the usual grid.
-                fine = replace(operating_points, settings=fitting_settings(settings, refinement=6))
-                (result,) = solve_cases(fine, [case])
+            if case in required:
+                result = with_line_resonances(operating_points, result)
         except FowtioError as error:
             if case in required:
                 raise

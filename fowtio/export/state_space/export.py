@@ -27,7 +27,13 @@ from fowtio.export.state_space.check import (
     beside_resonances,
     undamped_frequencies,
 )
-from fowtio.export.state_space.fit import fitting_settings, response_to, solved_case
+from fowtio.export.state_space.fit import (
+    FINE_GRID,
+    fitting_settings,
+    response_to,
+    solved_case,
+    with_line_resonances,
+)
 from fowtio.export.state_space.loops import Loop, rotor_loop
 from fowtio.export.state_space.model import LinearModel, about_point
 from fowtio.progress import Progress, entry_point
@@ -109,10 +115,11 @@ def state_space(
     settings = settings or model.settings
     # The wave loads on members are interpolated, and their phases turn fast in short waves.
     operating_points = assemble_model(
-        model, [case], fitting_settings(settings, refinement=6 if model.hull else 1)
+        model, [case], fitting_settings(settings, refinement=FINE_GRID if model.hull else 1)
     )
     require_plausible(operating_point_alerts(operating_points), case.name)
-    results = StudyResults.of(operating_points, solve_cases(operating_points))
+    (result,) = solve_cases(operating_points)
+    results = StudyResults.of(operating_points, [with_line_resonances(operating_points, result)])
     linear = _best_fit(results[0], headings, closed=loop == "closed")
     alerts = by_severity([*linear.alerts, *concerning(results.alerts, [case.name])])
     return replace(linear, alerts=tuple(alerts))

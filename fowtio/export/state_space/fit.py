@@ -9,7 +9,8 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
-from fowtio.analysis.analyse import point_response
+from fowtio.analysis.analyse import point_response, solve_cases
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
@@ -24,6 +25,8 @@ from model.state_space.excitation import WaveForce, wave_loads
 from model.state_space.reduction import Reduction, reduce_equations
 from model.system.response import Response
 
+FINE_GRID = 6  # times the default number of frequencies
+
 
 def fitting_settings(settings: Settings, refinement: int = 1) -> Settings:
     """Return settings with the default grid, which covers the band and resolves all modes."""
@@ -31,6 +34,20 @@ def fitting_settings(settings: Settings, refinement: int = 1) -> Settings:
     return replace(
         settings, frequencies=(), frequency_low=None, frequency_high=None, frequency_count=count
     )
+
+
+def with_line_resonances(points: OperatingPoints, result: LoadCaseResult) -> LoadCaseResult:
+    """Return a load case on a grid that resolves the impedance of its mooring lines.
+
+    The grid of `analyse` resolves the peaks of the spectra. Weakly damped lines also resonate where
+    the sea has no energy, and the fits interpolate their impedance at all frequencies.
+    """
+    lines = result.response.lines
+    if lines is None or not lines.resolved:
+        return result
+    fine = replace(points, settings=fitting_settings(points.settings, FINE_GRID))
+    (result,) = solve_cases(fine, [result.case])
+    return result
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

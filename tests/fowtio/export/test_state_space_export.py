@@ -26,6 +26,7 @@ pytestmark = pytest.mark.extended
 SPAR = case_folder("oc3_spar") / "oc3.fowt"  # its radiation is the quickest to fit
 SEA = fowtio.SeaState(significant_height=3.0, peak_period=10.0)
 STEADY = fowtio.LoadCase(name="steady", wind_speed=18.0, turbulence=None, sea=SEA)
+CALM = replace(STEADY, name="calm", wind_speed=0.0, sea=replace(SEA, significant_height=0.0))
 OMEGA = np.geomspace(0.02, 3.0, 25)
 
 
@@ -238,6 +239,22 @@ def test_dynamic_mooring_lines(oc4_folder):
     excited = ~np.isin(found.outputs, ["NcIMUTAys", "TwrBsFyt", "TwrBsMxt"])
     gain = np.abs(found.frequency_response(np.arange(0.1, 6, 0.02)))[:, excited]
     assert np.all(gain[152:].max(axis=0) <= gain[:152].max(axis=0))
+
+
+def test_weakly_damped_lines_resonate_between_the_frequencies_of_the_load_case(oc4_folder):
+    """In a low sea the drag hardly damps the lines. The RAOs are compared on another, fine grid."""
+    model = shared_model(oc4_folder / "oc4_moordyn.fowt")
+    case = replace(CALM, sea=fowtio.SeaState(significant_height=0.8, peak_period=7.0))
+    found = fowtio.state_space(model, case)
+    assert found.check.passed
+    result = fowtio.analyse(model, [case], fowtio.Settings(frequency_count=1700))[0]
+    assert result.response.lines.resolved
+    inside, channels = (result.omega > 0.032) & (result.omega < 3.14), result.channels
+    gain = found.frequency_response(result.omega[inside])[..., 0]
+    for name in ("PtfmSurge", "PtfmPitch", "T[1]", "T[2]", "T_a[1]"):
+        expected = channels.to_wave[0, inside, channels.index(name)]
+        size = np.maximum(np.abs(expected), 0.1 * np.abs(expected).max())
+        assert (np.abs(gain[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name
 
 
 def test_a_second_body_and_a_second_heading():

@@ -26,7 +26,7 @@ from model.state_space.rational import (
 )
 from model.state_space.remainder import _resonant_poles
 from model.state_space.rounding import with_bits, with_needed_digits
-from model.state_space.sensitivity import ForceTargets, ResponseSensitivity
+from model.state_space.sensitivity import ForceTargets, ResponseSensitivity, _attainable
 from model.state_space.state_space import (
     StateSpace,
     modal_form,
@@ -261,6 +261,34 @@ def test_a_delayed_causal_force_is_found_again():
     # `worst` is the larger of the errors in magnitude and in phase, not their hypotenuse.
     assert worst <= np.abs(fitted / force[:, 0] - 1).max() <= np.sqrt(2) * worst
     assert worst < 0.0135  # the target
+
+
+@pytest.mark.extended
+def test_an_error_that_no_force_removes_does_not_spoil_the_wave_filter():
+    """One force drives two channels. Where the second is faint, its gain has an error of 15 %."""
+    omega = np.linspace(0.03, 3.0, 200)
+    s = 1j * omega
+    force = (1e6 * 0.6 * s / (s**2 + 0.5 * s + 0.5))[:, None]
+    size = np.column_stack([np.ones(200), np.where(omega < 1.0, 1.0, 0.003)])
+    inherited = np.where(size < 1, 0.15, 0.0)
+    weight = _attainable(np.ones((200, 2)), inherited, size)
+    assert np.all(weight[size == 1] == 1)
+    assert np.all(_attainable(np.ones((200, 2)), inherited, np.ones((200, 2))) == 1)  # not faint
+
+    every = np.ones(200, dtype=bool)
+    targets = ForceTargets(
+        omega=omega,
+        gain=(size * (1 + inherited))[..., None] + 0j,
+        inverse_size=1 / (size * force),
+        data=every,
+        weight=weight,
+        phase_weight=weight,
+    )
+    poles, found, shift, _ = fit_excitation(
+        omega, force, every, targets, np.zeros((200, 1)), np.array([0]), shifts=((10.0, 24),)
+    )
+    fitted = partial_fractions(s, poles) @ found * np.exp(s * shift)[:, None]
+    assert np.abs(fitted / force - 1).max() < 0.02  # equal weights would share the 15 %
 
 
 @settings(max_examples=20)
