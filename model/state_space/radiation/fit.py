@@ -27,6 +27,7 @@ from model.hydro.scales import largest_of_kind
 from model.state_space.radiation.passivity import (
     DampingCheck,
     check_grid,
+    low_frequency_decay,
     nearest_passive,
     realise,
     symmetric,
@@ -278,6 +279,8 @@ class _BlockProblem:
         Weights of the error by which a fit is judged.
     scale : (dofs,) array
         Square roots of the diagonal peaks of K.
+    peak_omega : float
+        See `KnownRadiation.peak_omega`.
     """
 
     omega: NDArray
@@ -285,6 +288,7 @@ class _BlockProblem:
     weight: NDArray
     error_weight: NDArray
     scale: NDArray
+    peak_omega: float
 
 
 def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _PassiveFit:
@@ -354,6 +358,7 @@ def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) 
         weight=np.stack([real_weight, imaginary_weight]),
         error_weight=omega * k_weight,
         scale=np.sqrt(peak[rows == columns]),
+        peak_omega=known.peak_omega(block),
     )
 
 
@@ -396,6 +401,7 @@ def _passivity_check(problem: _BlockProblem, basis: RationalBasis, unknowns: int
     """
     grid = check_grid(basis.poles, problem.omega)
     damping = (1j * grid[:, None] * basis(1j * grid)).real
+    damping /= low_frequency_decay(grid, problem.peak_omega)
     return DampingCheck(damping, problem.scale, slice(0, unknowns))
 
 

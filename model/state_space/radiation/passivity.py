@@ -32,6 +32,7 @@ class DampingCheck:
     ----------
     basis : (frequencies, functions) array
         Damping per coefficient on a grid of frequencies, the same for every entry of the triangle.
+        It is divided by the `low_frequency_decay`.
     scale : (dofs,) array
         Divides the rows and the columns of the damping matrix.
     span : slice
@@ -81,6 +82,16 @@ class DampingCheck:
             normals[:, self.span] = gradient.reshape(len(minima), len(i) * self.basis.shape[1])
             planes.append(normals)
         return np.concatenate(planes)
+
+
+def low_frequency_decay(omega: NDArray, peak_omega: float) -> NDArray:
+    """Return factors (frequencies, 1) that fall as ω² below the frequency of the peak damping.
+
+    The damping of a rational kernel with K(0) = 0 falls in the same way, and so must the margin and
+    the tolerance of passivity. A slow mode in still water may have a millionth of the peak damping,
+    which a constant margin would replace.
+    """
+    return np.minimum(omega[:, None] / peak_omega, 1.0) ** 2
 
 
 def _negative_minima(values: NDArray) -> NDArray:

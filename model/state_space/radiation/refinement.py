@@ -12,7 +12,7 @@ Theory: docs/theory/fmu_model.md#radiation
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass, replace
 
@@ -23,6 +23,7 @@ from model.state_space.radiation.passivity import (
     ROUNDING,
     DampingCheck,
     check_grid,
+    low_frequency_decay,
     min_damping,
     nearest_passive,
     realise,
@@ -46,7 +47,7 @@ _RESPONSE_LIMIT = 0.013  # relative error of a response, phases weighted by PHAS
 _START_FRACTION = 0.77  # of the first error of a pair is its limit where that is larger
 _ROUNDS, _ROUNDS_ADDED = 8, 6  # of reweighting, with the first poles and with added ones
 _ENOUGH = 0.8  # of the limits, at which reweighting ends
-_MAX_ADDED_POLES = 4  # bounds the effort where data are not causal and no order meets the limits
+_MAX_ADDED_POLES = 4  # in a block; bounds the effort where no order meets the limits
 _PATIENCE = 2  # poles added without improvement before the limit of a pair is raised
 _DECAYS = np.array([0.05, 0.15, 0.1])  # of added poles, relative to their frequency
 _MIN_WEIGHT = 0.003  # beside the largest weight
@@ -83,6 +84,11 @@ class KnownRadiation:
     def nodes(self) -> NDArray:
         """A mask of the frequencies of the data."""
         return self.floor == 1
+
+    def peak_omega(self, block: Sequence[int]) -> float:
+        """Return the frequency [rad/s] of the peak damping: the highest among some motions."""
+        damping = self.k[self.nodes][:, block, block].real
+        return float(self.omega[self.nodes][damping.argmax(axis=0)].max())
 
 
 def damping_weight(damping: NDArray) -> NDArray:
@@ -126,7 +132,9 @@ def refine_radiation(
     for _ in range(_MAX_ADDED_POLES):
         if latest.errors.worst <= 1:  # all errors are within their limits
             break
-        latest = _reweight(latest.with_pole(), latest.weights, _ROUNDS_ADDED)
+        # The weights suit the old poles, so the new fit retains only half of the reweighting.
+        response_weight, pair_weight = np.sqrt(latest.weights[0]), np.sqrt(latest.weights[1])
+        latest = _reweight(latest.with_poles(), (response_weight, pair_weight), _ROUNDS_ADDED)
         if latest.errors.worst < best.errors.worst:
             best = latest
             failures = 0
@@ -175,29 +183,29 @@ class _Solution:
         problem.limit = limit
         return replace(self, problem=problem, errors=problem.errors(self.z))
 
-    def with_pole(self) -> _Refinement:
-        """Return the fitting problem with two more poles, at the frequency of the largest error.
+    def with_poles(self) -> _Refinement:
+        """Return the fitting problem with two more poles in each block that misses a limit.
 
-        The new problem starts from the coefficients `z` of this solution.
+        They lie at the frequency of the largest error of the block. A pole in one block alone would
+        leave the errors of the others, and seem useless. The problem starts from this solution.
         """
         problem = self.problem
-        errors = self.errors
-        # `errors.pair` (data frequencies, entries) is that of the radiation kernel itself. Each
-        # entry belongs to a block of coupled motions, which share their poles.
-        if errors.pair.max() >= errors.response.max():
-            node, pair = np.unravel_index(errors.pair.argmax(), errors.pair.shape)
-            omega = problem.target.omega[problem.target.nodes][node]
-            return problem.with_pole(self.z, int(problem.block_of[pair]), float(omega))
-
-        # A response is worst. The pole goes to the block that contributes most to its error.
-        frequency, column = np.unravel_index(errors.response.argmax(), errors.response.shape)
+        in_block = np.equal.outer(problem.block_of, range(len(problem.blocks)))  # (pairs, blocks)
         # Each entry of the kernel contributes its own error, `change`, times the response's `slope`
-        # with respect to that entry.
+        # with respect to that entry. A response belongs to the block that contributes most.
         slope, change = problem.response_change(self.z)
-        response = column % slope.shape[1]  # the columns are magnitudes, then phases
-        contribution = np.abs(slope[frequency, response] * change[frequency])
-        block = int(np.argmax(np.bincount(problem.block_of, contribution)))
-        return problem.with_pole(self.z, block, float(problem.responses.omega[frequency]))
+        cause = (np.abs(slope * change[:, None]) @ in_block).argmax(axis=2)
+        cause = np.tile(cause, 2)  # magnitudes, then phases
+
+        omega = np.append(problem.target.omega[problem.target.nodes], problem.responses.omega)
+        worst_omega = {}
+        for block, pairs in enumerate(in_block.T):
+            of_pairs = self.errors.pair[:, pairs].max(axis=1)
+            of_responses = self.errors.response.max(axis=1, where=cause == block, initial=0.0)
+            errors = np.append(of_pairs, of_responses)
+            if errors.max() > 1:
+                worst_omega[block] = float(omega[errors.argmax()])
+        return problem.with_poles(self.z, worst_omega)
 
 
 class _Refinement:
@@ -273,8 +281,8 @@ class _Refinement:
 
             # The damping matrix is scaled by its diagonal peaks, because its units are mixed.
             scale = np.sqrt(np.abs(self.target.k[self.target.nodes][:, dofs, dofs]).max(axis=0))
-            damping = self._basis(self.grids[block], block).real
-            checks.append(DampingCheck(damping, scale, slice(offset, offset + unknowns.size)))
+            span = slice(offset, offset + unknowns.size)
+            checks.append(DampingCheck(self._checked_damping(block), scale, span))
 
             for of_pair in unknowns.T:
                 values.append(of_pair)
@@ -282,21 +290,22 @@ class _Refinement:
                 offset += len(of_pair)
         return np.concatenate(values), spans, checks
 
-    def with_pole(self, z: NDArray, block: int, omega: float) -> _Refinement:
-        """Return the problem with a further pair of poles at omega [rad/s] in the fit of a block.
+    def with_poles(self, z: NDArray, omega_of_block: Mapping[int, float]) -> _Refinement:
+        """Return the problem with a further pair of poles in some blocks, at a frequency [rad/s].
 
         The new poles get zero coefficients, so the fitted kernel K is still that of the unknowns z.
         It changes only when the new problem is solved.
         """
         fits = self.fits(z)
-        old = fits[block]
-        # Of the candidates -decay + iω, take the one that is farthest from the existing poles.
-        new_pole = pole_at(omega, decays=omega * _DECAYS, poles=old.poles)
-        fits[block] = replace(
-            old,
-            poles=np.append(old.poles, new_pole),
-            coefficients=np.pad(old.coefficients, ((0, 2), (0, 0))),  # zeros for the two new states
-        )
+        for block, omega in omega_of_block.items():
+            old = fits[block]
+            # Of the candidates -decay + iω, take the one that is farthest from the existing poles.
+            new_pole = pole_at(omega, decays=omega * _DECAYS, poles=old.poles)
+            fits[block] = replace(
+                old,
+                poles=np.append(old.poles, new_pole),
+                coefficients=np.pad(old.coefficients, ((0, 2), (0, 0))),  # for the two new states
+            )
         return _Refinement(fits, self.blocks, self.target, self.responses, self.limit)
 
     def even_weights(self) -> tuple[NDArray, NDArray]:
@@ -363,8 +372,13 @@ class _Refinement:
     def check_also(self, block: int, omega: Sequence[float]) -> None:
         """Add frequencies [rad/s] to the grid on which the damping of a block is checked."""
         self.grids[block] = np.union1d(self.grids[block], omega)
-        damping = self._basis(self.grids[block], block).real
-        self.checks[block] = replace(self.checks[block], basis=damping)
+        self.checks[block] = replace(self.checks[block], basis=self._checked_damping(block))
+
+    def _checked_damping(self, block: int) -> NDArray:
+        """Return the `DampingCheck.basis` (frequencies, functions) of a block on its grid."""
+        grid = self.grids[block]
+        decay = low_frequency_decay(grid, self.target.peak_omega(self.blocks[block]))
+        return self._basis(grid, block).real / decay
 
     def response_change(self, z: NDArray) -> tuple[NDArray, NDArray]:
         """Return the relative change of the responses per change of K, and the change of K.

@@ -257,6 +257,16 @@ def test_weakly_damped_lines_resonate_between_the_frequencies_of_the_load_case(o
         assert (np.abs(gain[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name
 
 
+def test_the_radiation_fit_does_not_damp_slow_modes_in_still_water(oc4_folder):
+    """Yaw radiates nothing at 80 s. A constant margin of passivity gives it a ratio of 1e-4."""
+    model = shared_model(oc4_folder / "oc4.fowt")
+    poles = np.linalg.eigvals(fowtio.state_space(model, CALM).A)
+    assert poles.real.max() < 0
+    modes = fowtio.analyse(model, [CALM])[0].point.modes
+    nearest = poles[np.abs(poles[:, None] - 1j * modes.frequency).argmin(axis=0)]
+    assert -nearest.real / np.abs(nearest) == pytest.approx(modes.damping_ratio, rel=0.03, abs=5e-5)
+
+
 def test_a_second_body_and_a_second_heading():
     spring = np.array([[1.0, -1.0], [-1.0, 1.0]])
     matrices = {"mass": np.diag([0, 5e5]), "damping": 1e5 * spring, "stiffness": 2e5 * spring}
