@@ -112,6 +112,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         system,
         surface_drag=model.surface_drag,
         constrained=locked_offsets,
+        reference_point=tuple(model.reference_point),
         dampers=moving_masses,
         hull=hull,
         tower_base=base,

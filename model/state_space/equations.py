@@ -15,7 +15,7 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
-from model.conventions import dof_unit
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.dofs import platform_matrix, reindex
 from model.froude import frequency_factor
 from model.hydro.radiation import retardation_transform
@@ -48,7 +48,7 @@ class LinearEquations:
     Attributes
     ----------
     mechanical_dofs : tuple of str
-        The degrees of freedom of the system that become states. The others are rotor signals.
+        The degrees of freedom of the system that are motions. The others are rotor signals.
     mass, damping, stiffness : (dofs, dofs) array
         The mass includes the added mass at infinite frequency.
     radiation : Transfer
@@ -80,6 +80,17 @@ class LinearEquations:
     def dofs(self) -> tuple[str, ...]:
         """All degrees of freedom, including the massless signals of a rotor."""
         return self.system.dofs
+
+    @property
+    def state_dofs(self) -> tuple[str, ...]:
+        """The motions that become states. The others are locked, or follow these through a lock."""
+        return tuple(dof for dof in self.mechanical_dofs if dof in self.system.free_dofs)
+
+    @property
+    def platform_moves(self) -> NDArray:
+        """A mask (6,) of the platform motions at the origin that no lock keeps at rest."""
+        motion = reindex(self.system.free_motion, self.dofs, PLATFORM_DOFS, 0)
+        return np.count_nonzero(motion, axis=1) > 0
 
     @property
     def band(self) -> NDArray:
@@ -143,11 +154,14 @@ class LinearEquations:
         loads). The loss factor η adds the hysteretic damping i η K.
 
         A load is either a force on a DOF or a term that adds directly to an output channel.
+        Locks are rigid: only the virtual work in the `System.free_motion` must vanish.
         """
         dofs = len(self.dofs)
         unit_forces, unit_direct_terms = np.split(np.eye(dofs + len(self.outputs.names)), [dofs])
         forces, output_matrix = np.split(self.motion_loads(omega), [dofs], axis=1)
-        motion = np.linalg.inv(1j * loss_factor * self.stiffness - forces) @ unit_forces
+        free = self.system.free_motion
+        impedance = free.T @ (1j * loss_factor * self.stiffness - forces) @ free
+        motion = free @ np.linalg.inv(impedance) @ (free.T @ unit_forces)
         return motion, output_matrix @ motion + unit_direct_terms
 
 

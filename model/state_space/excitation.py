@@ -230,7 +230,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     # `WaveForce` evaluates the wave elevation in the channels and the potential-flow force itself,
     # so both are subtracted. It tabulates all that remains under the name `drag`.
     loads[..., dofs:] -= np.moveaxis(channel_elevation(outputs, response.excitation), 0, -1)
-    free = np.isin(platform, names).astype(float)  # 0 for the locked motions
+    free = equations.platform_moves.astype(float)  # 0 for the locked motions
     drag = np.array(reindex(loads, names, platform + others))
     drag[..., :6] -= free * excitation_at(
         system.hydro, omega, heading, low_frequency=system.low_frequency

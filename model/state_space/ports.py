@@ -124,6 +124,7 @@ def floater_space(
     # from all states, and `initial` puts them back. Only the displacements, which come first, have
     # a mean other than zero.
     shared = np.isin(list(plant.states), reduction.common_states)
+    state_offset = reindex(offset, equations.dofs, equations.state_dofs)
     structure, *_ = reduction.blocks()
     settable = structure.states  # its displacements and velocities
     return StateSpace(
@@ -139,9 +140,7 @@ def floater_space(
         output_units=(*channels.units, *kinematic.units),
         initial=np.eye(len(shared))[:, shared],
         shared=np.eye(len(shared))[shared],
-        shared_mean=np.pad(
-            reindex(offset, equations.dofs, moving), (0, shared.sum() - len(moving))
-        ),
+        shared_mean=np.pad(state_offset, (0, shared.sum() - len(state_offset))),
         initial_names=tuple(settable),
         initial_units=tuple(settable.values()),
         time_shift=reduction.time_advance,

@@ -180,15 +180,19 @@ class Reduction:
     def _structure(self) -> Block:
         """Return M x'' + B x' + K x = f as a state space from the forces f to x, x' and x''.
 
-        The states are all displacements, followed by the velocities of the DOFs that have a mass.
+        The states are the free displacements q, followed by the velocities of those with a mass.
+        With x = T q, the equations are Tᵀ (M x'' + B x' + K x − f) = 0. The penalty springs of
+        locked motions drop out; they would be undamped modes that every step of an input excites.
         """
         equations = self.equations
-        # The DOFs that become states; the others are rotor signals, such as the thrust.
-        dofs = equations.mechanical_dofs
+        system = equations.system
+        motions = equations.mechanical_dofs  # the other DOFs are rotor signals, such as the thrust
+        dofs = equations.state_dofs
+        free = reindex(reindex(system.free_motion, system.dofs, motions, 0), system.free_dofs, dofs)
         # The radiation fit corrects the added mass at infinite frequency.
         mass = equations.mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
         matrices = np.stack([mass, equations.damping, equations.stiffness])
-        mass, damping, stiffness = reindex(matrices, equations.dofs, dofs, 1, 2)
+        mass, damping, stiffness = free.T @ reindex(matrices, equations.dofs, motions, 1, 2) @ free
 
         # The speed of an idling rotor has no mass: its inertia is in the damping matrix. Its
         # equation is of first order, so its rate is no state.
@@ -196,9 +200,9 @@ class Reduction:
         states = motion_signals(dofs, 0) | motion_signals(list(compress(dofs, has_mass)), 1)
 
         # The columns of the following matrices are the states and then the forces.
-        identity = np.eye(len(states), len(states) + len(dofs))
+        identity = np.eye(len(states), len(states) + len(motions))
         position, velocity_states = np.split(identity, [len(dofs)])
-        net_force = np.hstack([-stiffness, -damping[:, has_mass], np.eye(len(dofs))])
+        net_force = np.hstack([-stiffness, -damping[:, has_mass], free.T])
         # Each equation is solved for x'', or for x' if the DOF has no mass.
         highest_derivative = np.linalg.inv(np.where(has_mass, mass, damping)) @ net_force
         velocity = highest_derivative.copy()
@@ -206,14 +210,14 @@ class Reduction:
         acceleration = highest_derivative * has_mass[:, None]
 
         rates = [velocity, acceleration[has_mass]]
-        matrix = np.vstack([*rates, position, velocity, acceleration])  # [[A, B], [C, D]]
-        return Block.of(matrix, states, force_signals(dofs), motion_signals(dofs, 0, 1, 2))
+        outputs = [free @ position, free @ velocity, free @ acceleration]
+        matrix = np.vstack([*rates, *outputs])  # [[A, B], [C, D]]
+        return Block.of(matrix, states, force_signals(motions), motion_signals(motions, 0, 1, 2))
 
     def _radiation(self) -> Block:
         """Return the radiation force per platform velocity, without the states of locked DOFs."""
         fit = self.radiation
-        free = np.isin(PLATFORM_DOFS, self.equations.mechanical_dofs)
-        driven = reachable(fit.a, fit.b[:, free].any(axis=1))
+        driven = reachable(fit.a, fit.b[:, self.equations.platform_moves].any(axis=1))
         return Block(
             a=fit.a[driven][:, driven],
             b=fit.b[driven],

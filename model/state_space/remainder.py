@@ -109,7 +109,7 @@ class RemainderFitter:
         ]
 
         # The receptances count too, so that modes that waves and wind do not excite stay damped.
-        moving = [equations.dofs.index(dof) for dof in equations.mechanical_dofs]
+        moving = [equations.dofs.index(dof) for dof in equations.state_dofs]
         weights += [np.abs(receptance[:, k] / receptance[:, k, k, None]) for k in moving]
 
         # The mask `line_loads` selects the loads of dynamic mooring lines. They count least above

@@ -35,6 +35,7 @@ from model.turbine.control.tangent import SENSED
 from model.turbine.structure.contributions import added_mass_contribution
 from model.turbine.structure.dampers import DamperTerms
 from model.turbine.structure.elastic_base import TowerBase
+from model.turbine.structure.frame import Frame
 from model.turbine.structure.interface import LinearTurbine, MatrixTurbine
 from model.turbine.structure.kinematics import ROTOR_DOFS
 from model.turbine.structure.resonance import tower_on_lower_branch
@@ -74,6 +75,8 @@ class System:
         Those of the parts that are moving dampers, for the loads in the tower.
     constrained : mapping of str to float
         Platform motions that penalty springs hold, with their values at the reference point.
+    reference_point : (3,) tuple of float
+        The point of the platform at which they are held [m].
     hull : HullLoads or None
         That among the `user_forces` which belongs to an elastic hull.
     tower_base : TowerBase or None
@@ -104,6 +107,7 @@ class System:
     user_forces: tuple[Force, ...] = ()
     dampers: tuple[DamperTerms, ...] = ()
     constrained: Mapping[str, float] = field(default_factory=dict)
+    reference_point: tuple[float, ...] = (0.0, 0.0, 0.0)
     hull: HullLoads | None = None
     tower_base: TowerBase | None = None
     time_scale: float = 1.0
@@ -154,6 +158,24 @@ class System:
         if self.tower_base is None:
             return np.eye(len(self.dofs))
         return self.tower_base.to_turbine_dofs(self.dofs)
+
+    @property
+    def free_dofs(self) -> tuple[str, ...]:
+        """The degrees of freedom that are not `constrained`."""
+        return tuple(dof for dof in self.dofs if dof not in self.constrained)
+
+    @cached_property
+    def free_motion(self) -> np.ndarray:
+        """The motion (dofs, free_dofs) per unit of each free DOF, if the penalty springs are rigid.
+
+        The held motions at the reference point are C x = 0. They are solved for the constrained
+        DOFs: x_held = −C_held⁻¹ C_free x_free.
+        """
+        held = np.isin(self.dofs, list(self.constrained))
+        constraints = Frame(self.reference_point).motion(self.dofs)[held]
+        motion = np.eye(len(self.dofs))[:, ~held]
+        motion[held] = -np.linalg.solve(constraints[:, held], constraints[:, ~held])
+        return motion
 
     @property
     def sensed(self) -> np.ndarray:

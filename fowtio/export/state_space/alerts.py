@@ -54,16 +54,18 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
     )
 
 
-def _poles(a: np.ndarray) -> np.ndarray:
-    """Return the eigenvalues of a matrix loop by loop; most of its states are in small filters."""
+def _poles(a: np.ndarray) -> Iterator[complex]:
+    """Yield the eigenvalues of a matrix loop by loop; most of its states are in small filters."""
     _, loops = scipy.sparse.csgraph.connected_components(a != 0, connection="strong")
-    members = (loops == loop for loop in np.unique(loops))
-    return np.concatenate([np.linalg.eigvals(a[states][:, states]) for states in members])
+    for loop in np.unique(loops):
+        states = loops == loop
+        yield from np.linalg.eigvals(a[states][:, states])
 
 
 def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
     """Yield a warning if a pole of some state matrices lies in the right half-plane."""
-    pole = max(np.concatenate([_poles(a) for a in matrices]), key=np.real)
+    poles = (pole for a in matrices for pole in _poles(a))
+    pole = max(poles, key=lambda pole: pole.real, default=0j)  # a locked, rigid turbine has none
     if pole.real > _NEUTRAL:
         yield Alert(
             severity=WARNING,

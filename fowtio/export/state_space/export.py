@@ -306,7 +306,9 @@ def _reference(
     _, per_load = equations.responses(omega)
     reference = per_load @ np.concatenate(loads, axis=2)
 
-    if loop.controller is None:  # no controller was taken out, so the loop is that of `analyse`
+    # `analyse` has solved these equations, unless the loop is open or it has penalty springs where
+    # these have rigid locks.
+    if loop.controller is None and not equations.system.constrained:
         # `solved` is (frequencies, channels, wave headings and then wind inputs).
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :wave_count] = solved[..., columns[:wave_count]]

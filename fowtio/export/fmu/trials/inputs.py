@@ -234,7 +234,7 @@ def _simulated_responses(
 def _test_frequencies(natural: NDArray, duration: float) -> NDArray:
     """Return the harmonics [rad/s] of a duration [s] furthest from the `natural` frequencies."""
     candidates = 2 * np.pi * _HARMONICS / duration
-    clearance = np.abs(candidates[:, None] - natural).min(axis=1)
+    clearance = np.abs(candidates[:, None] - natural).min(axis=1, initial=np.inf)
     return np.sort(candidates[np.argsort(-clearance)[:_FREQUENCIES]])
 
 

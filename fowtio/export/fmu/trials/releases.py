@@ -28,6 +28,8 @@ _SIZES = {"m": 1.0, "rad": 0.03, "m/s": 0.2, "rad/s": 0.005}  # of the releases 
 def release_trial(bench: Bench) -> Iterator[TrialFinding]:
     """Start the FMU from each initial value (`Initial.*`) in turn, and yield the largest error."""
     errors = release_errors(bench)
+    if not errors:  # all motions are locked
+        return
     worst = max(errors, key=errors.__getitem__)
     text = f"The largest error is {100 * errors[worst]:.1f} % ({worst});"
     text += f" the limit is {100 * RELEASE_TOLERANCE:g} %."
