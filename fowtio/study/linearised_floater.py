@@ -139,9 +139,9 @@ def _limits(row: LinFiles, both: Counterpart, *, has_damping: bool) -> Iterator[
     if unknown := np.array(PLATFORM_DOFS)[system.free[:6] & ~system.has_known_load].tolist():
         yield row.warning(
             "unknown_damping",
-            f"The study lacks any linear damping (AddBLin) in {', '.join(unknown)}, because the"
-            " files in wind do not tell it from the rotor's.",
-            "Give AddBLin, or add a linearisation at 0 m/s or HydroDyn's file.",
+            f"In {', '.join(unknown)}, the study lacks AddBLin and has an uncertain AddCLin,"
+            " because the files in wind do not tell the hull's loads from the rotor's.",
+            "Add a linearisation at 0 m/s or HydroDyn's file, or give both matrices.",
         )
 
 

@@ -22,7 +22,7 @@ from fowtio.study.turbine.linearised.comparison import (
     DAMPING,
     PERIOD,
     POSITION,
-    Comparison,
+    FileComparison,
     compare,
 )
 
@@ -38,7 +38,7 @@ _HEADINGS = {
 class Agreement(NamedTuple):
     """The comparisons of a study with its linearisations, and the warnings about its files."""
 
-    comparisons: Sequence[Comparison]
+    comparisons: Sequence[FileComparison]
     alerts: Sequence[Alert]
 
     @property
@@ -60,7 +60,7 @@ def study_agreement(path: Path) -> Agreement:
     return Agreement(comparisons, [*differences, *others])
 
 
-def comparisons_of(model: Model) -> list[Comparison]:
+def comparisons_of(model: Model) -> list[FileComparison]:
     """Return the comparison of a model with each of its linearisations."""
     source = source_of(model)
     return [compare(system, model) for system in source.linearised] if source else []
@@ -76,7 +76,7 @@ def _warnings(model: Model) -> list[Alert]:
     return [note for note in notes if isinstance(note, Alert) and note.severity != INFO]
 
 
-def comparison_blocks(comparisons: Sequence[Comparison]) -> Iterator[Block]:
+def comparison_blocks(comparisons: Sequence[FileComparison]) -> Iterator[Block]:
     """Yield the table of the first comparison that differs, or else the calmest, and a verdict."""
     compared = [comparison for comparison in comparisons if comparison.values]
     if not compared:
@@ -94,7 +94,7 @@ def comparison_blocks(comparisons: Sequence[Comparison]) -> Iterator[Block]:
         yield f'If all else is right, the files have this beyond the study\'s {name}: "{values}"'
 
 
-def _table(comparison: Comparison) -> Table:
+def _table(comparison: FileComparison) -> Table:
     """Tabulate period, damping ratio and equilibrium of each motion, in the files and the study."""
     values = {(value.quantity, value.of): value for value in comparison.values}
     motions = list(dict.fromkeys(of for quantity, of in values if quantity in _HEADINGS))

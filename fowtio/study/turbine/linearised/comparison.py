@@ -86,7 +86,7 @@ class Compared:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Comparison:
+class FileComparison:
     """The model of a study beside the linearisation files of one wind speed.
 
     Attributes
@@ -130,7 +130,7 @@ class Comparison:
         )
 
 
-def compare(system: LinearisedSystem, model: Model) -> Comparison:
+def compare(system: LinearisedSystem, model: Model) -> FileComparison:
     """Compare natural periods, damping and operating point of a model with a linearisation."""
     both = Counterpart(system, model)
     values = list(_modes(both))
@@ -140,7 +140,7 @@ def compare(system: LinearisedSystem, model: Model) -> Comparison:
     differing = (value for value in values if not value.agrees)
     unconfirmed = [v for v in differing if v.quantity == PERIOD and v.of in distorted]
     values = [value for value in values if value not in unconfirmed]
-    return Comparison(
+    return FileComparison(
         files=system.name,
         wind_speed=system.wind_speed,
         values=tuple(values),

@@ -28,7 +28,7 @@ TENSION_RTOL = 0.02  # it stands for 1 m of depth on catenaries, and includes Mo
 MOORDYN_RTOL = 0.3  # of its linearised stiffness, at best; its nodes touch the seabed one by one
 FEW_DIGITS_FACTOR = 10  # on that error, because the stiff segments cancel in their condensation
 MAP_RTOL = 0.3  # of the error that its steps cause
-WIND_RTOL = 0.5  # of the stiffness of wind loads that no output gives
+WIND_RTOL = 0.15  # of the stiffness in a motion whose wind load no output gives
 LIFT_RTOL = 0.03  # of the buoyancy
 _HORIZONTAL, _HEAVE, _YAW = [0, 1], 2, 5
 
@@ -186,10 +186,9 @@ class Counterpart:
     @cached_property
     def stiffness_uncertainties(self) -> tuple[np.ndarray, np.ndarray]:
         """The possible errors (dofs, dofs) of the stiffness of the lines and of the wind loads."""
-        turbine = self.system.turbine
-        of_wind = turbine.stiffness - weight_slopes(turbine.dofs, turbine.mass, self.model.gravity)
-        is_modelled = np.pad(~self.system.has_known_load, (0, len(of_wind) - 6))
-        return self._mooring_uncertainty, WIND_RTOL * of_wind * is_modelled[:, None]
+        unknown = np.diag(self.of_model.stiffness)[:6] * ~self.system.has_known_load
+        of_wind = np.pad(np.diag(WIND_RTOL * unknown), (0, len(self.system.free) - 6))
+        return self._mooring_uncertainty, of_wind
 
     @property
     def _mooring_uncertainty(self) -> np.ndarray:
