@@ -198,6 +198,15 @@ def lever_stiffness(arms: NDArray, forces: NDArray) -> NDArray:
     return stiffness
 
 
+def attitude_angles(axes: NDArray) -> NDArray:
+    """Return the roll, pitch and yaw (3,) [rad] of which the axes (3, 3) are the `attitude`."""
+    normal = np.cross([0.0, 0.0, 1.0], axes[:, 2])
+    heel = np.arctan2(np.linalg.norm(normal), axes[2, 2])
+    tilt = normal / np.sinc(heel / np.pi)
+    upright = rotation(tilt).T @ axes
+    return np.array([*tilt[:2], np.arctan2(upright[1, 0], upright[0, 0])])
+
+
 def euler_angles(angles: NDArray) -> tuple[NDArray, NDArray]:
     """Return OpenFAST's roll, pitch and yaw (3,) at an `attitude` (3,), and their Jacobian (3, 3).
 

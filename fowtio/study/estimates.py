@@ -11,21 +11,24 @@ import scipy
 
 from fowtio.analysis.model import Model
 from fowtio.errors import FormatError
+from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.building.parts import MOORINGS, mooring_format
 from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.structure import ROUNDING
-from model.conventions import PLATFORM_DOFS, skew
+from model.conventions import PLATFORM_DOFS, move_matrix, skew
 from model.dynamics.dofs import platform_rotation
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.evidence import buoyancy_force
 from model.mooring.system import mooring_state
-from model.turbine.linearisation.equivalent import TurbineGeometry, by_symmetry
+from model.turbine.linearisation.equivalent import YAW_INERTIA_RTOL, TurbineGeometry, by_symmetry
+from model.turbine.linearisation.load_inputs import SAME_POINT
 from model.turbine.linearisation.turbine import mechanical_dofs
 
 OF_MASS_MATRIX = "the mass matrix"
 _ABYSS = 2e4  # m; an anchor that a file puts on the seabed of its deck then lies below all others
+_BELOW_FAIRLEADS = 1.2  # the least depth of an anchor on the seabed, over that of the fairleads
 _SAME_DEPTH = 0.1  # relative; panels change the wavenumber by 2 %, and so the depth by 4 %
 
 
@@ -36,8 +39,24 @@ class Sourced(NamedTuple):
     source: str
 
 
+def reference_of_linearisations(
+    linearisations: Sequence[LinFiles], hydrodyn: HydroDyn | None
+) -> Sourced | None:
+    """Return ElastoDyn's reference point (3,) [m]; None for the origin, or if files do not tell."""
+    for files in linearisations:
+        if (lever := files.inputs.body_position) is None:
+            continue
+        source = f"the lever of the added mass in {files.name}"
+        if hydrodyn is not None and hydrodyn.bodies:
+            point = (hydrodyn.bodies[0].position - lever).round(2) + 0.0
+        else:
+            point, source = 0.0 - lever, f"{source}, if the coefficients refer to the origin"
+        return Sourced(point, source) if np.abs(point).max() > SAME_POINT else None
+    return None
+
+
 def platform_of_linearisations(
-    linearisations: Sequence[LinFiles], hydro: HydroCoefficients
+    linearisations: Sequence[LinFiles], hydro: HydroCoefficients, reference_point: np.ndarray
 ) -> Sourced | None:
     """Return the platform that linearisations contain, as a `RigidBody`; None if they do not tell.
 
@@ -56,7 +75,8 @@ def platform_of_linearisations(
         turbine = by_symmetry(np.nan_to_num(turbine), np.isfinite(np.diag(turbine)), structure)
         added = inputs.added_mass
         if added is None:
-            added = infinite_added_mass(hydro) * files.links("HydroDyn")
+            added = move_matrix(infinite_added_mass(hydro), reference_point)
+            added *= files.links("HydroDyn")
         turn = platform_rotation(PLATFORM_DOFS, inputs.axes)
         matrix = turn.T @ (files.mass[:6, :6] - added) @ turn - turbine
         mass = matrix[0, 0]
@@ -68,8 +88,14 @@ def platform_of_linearisations(
             # buoyancy mostly by less.
             carried = _carried_mass(files, added, hydro.gravity) - turbine[0, 0]
             mass = carried if abs(carried - mass) < ROUNDING * files.mass[0, 0] else mass
+            # Small products of inertia are rounding errors, or belong to the turbine.
+            size = np.sqrt(np.diag(files.mass)[3:6])
+            noise = ROUNDING * np.outer(size, size) + YAW_INERTIA_RTOL * turbine[5, 5]
+            inertia = (inertia + inertia.T) / 2
             body = RigidBody(
-                mass=mass, centre=centre.round(2) + 0.0, inertia=np.diag(np.diag(inertia))
+                mass=mass,
+                centre=(centre + reference_point).round(2) + 0.0,
+                inertia=inertia * ((np.abs(inertia) > noise) | np.eye(3, dtype=bool)),
             )
             return Sourced(body, f"{OF_MASS_MATRIX} of {files.name}, less turbine and added mass")
     return None
@@ -101,8 +127,13 @@ def depth_of_moorings(path: Path) -> Sourced | None:
         return None
     if lines.depth != _ABYSS:
         return Sourced(lines.depth, path.name)
-    deepest = -lines.position[np.array(lines.point_kind) == "fixed", 2].min(initial=0.0)
-    return Sourced(float(deepest), f"the anchors in {path.name}") if 0 < deepest < _ABYSS else None
+    kinds = np.array(lines.point_kind)
+    anchor, fairlead = (
+        -lines.position[kinds == k, 2].min(initial=0.0) for k in ("fixed", "vessel")
+    )
+    # The horizontal springs of a model test end in mid-water.
+    is_on_seabed = _BELOW_FAIRLEADS * fairlead < anchor < _ABYSS
+    return Sourced(float(anchor), f"the anchors in {path.name}") if is_on_seabed else None
 
 
 def balanced_depth(model: Model, mooring: Path) -> float | None:

@@ -60,6 +60,7 @@ from fowtio.study.estimates import (
     balanced_depth,
     depth_of_moorings,
     platform_of_linearisations,
+    reference_of_linearisations,
 )
 from fowtio.study.folder import InputFolder, choice_warning, displaces_water, require_one_floater
 from fowtio.study.from_deck import (
@@ -136,6 +137,7 @@ class _Draft:
             hydro_options=given(volume=values.get("hydro_volume")),
             hydro_stiffness=values.get("hydro_stiffness", Study.hydro_stiffness),
             parts=Parts(**parts),
+            geometry=given(reference_point=values.get("reference_point")),
             linearisations=self.entries,
         )
 
@@ -514,10 +516,10 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
 def _add_values(draft: _Draft) -> None:
     """Add the constants of the primary file, and the platform and the depth if they are missing."""
     folder = draft.folder
-    sea = study_modules(draft.study).sea
+    modules = study_modules(draft.study)
     for primary in [folder.primary] if folder.primary else folder.primaries[:1]:
         for key, name in _CONSTANTS.items():
-            is_in_sea = getattr(sea, key, None)  # as in OpenFAST, that file takes precedence
+            is_in_sea = getattr(modules.sea, key, None)  # that file prevails, as in OpenFAST
             applies = key in ("gravity", "air_density") or primary.integer("CompHydro", 0)
             if applies and not is_in_sea and (value := primary.number(name, 0.0)) > 0:
                 draft.values[key] = Sourced(value, f"{name} in {primary.path.name}")
@@ -527,6 +529,9 @@ def _add_values(draft: _Draft) -> None:
 
     _add_values_of_listing(draft)
 
+    if not draft.files.get("elastodyn"):
+        point = reference_of_linearisations(draft.linearisations, modules.hydrodyn)
+        draft.values |= {"reference_point": point} if point else {}
     if "PtfmMass" in draft.missing() and (platform := _platform(draft)):
         for name in ("mass", "centre", "inertia"):
             rounded = _significant(getattr(platform.value, name))
@@ -576,7 +581,8 @@ def _platform(draft: _Draft) -> Sourced | None:
                 masses = study_modules(draft.study).platform_masses
                 source = f"{path.name} with HydroDyn's masses" if masses else path.name
                 return Sourced(joined([platform, *masses]), source)
-    return platform_of_linearisations(draft.linearisations, hydro) if hydro else None
+    point = draft.study.geometry.get("reference_point", np.zeros(3))
+    return platform_of_linearisations(draft.linearisations, hydro, point) if hydro else None
 
 
 def _significant(values: Any) -> Any:

@@ -136,12 +136,15 @@ def _limits(row: LinFiles, both: Counterpart, *, has_damping: bool) -> Iterator[
         yield from motion_alerts(row, both.model.structure.hub_height)
     if system.lines == "MoorDyn":
         yield "AddCLin lacks any springs that are as soft as the lines; LinInputs 2 would give them"
-    if unknown := np.array(PLATFORM_DOFS)[system.free[:6] & ~system.has_known_load].tolist():
+    is_unknown = np.isin(PLATFORM_DOFS, both.model.dofs) & ~(
+        system.free[:6] & system.has_known_load
+    )
+    if unknown := ", ".join(np.array(PLATFORM_DOFS)[is_unknown]):
         yield row.warning(
-            "unknown_damping",
-            f"In {', '.join(unknown)}, the study lacks AddBLin and has an uncertain AddCLin,"
-            " because the files in wind do not tell the hull's loads from the rotor's.",
-            "Add a linearisation at 0 m/s or HydroDyn's file, or give both matrices.",
+            "unknown_matrices",
+            f"The study may lack springs and dampers (AddCLin, AddBLin) in {unknown}. The files"
+            " have these motions locked, or in wind without their tower-base loads.",
+            "Add HydroDyn's file or a linearisation of all motions at 0 m/s, or both matrices.",
         )
 
 

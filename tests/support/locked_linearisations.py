@@ -43,10 +43,10 @@ def copy_deck(folder: Path, floater: str, locked: str) -> Path:
     return folder / Path(deck).name
 
 
-def linearise(deck: Path) -> Path:
+def linearise(deck: Path, inputs: int = 1) -> Path:
     """Let OpenFAST linearise a deck at time zero, and return the file main.1.lin beside it."""
     main = shutil.copy(deck, deck.with_name("main.fst"))
-    edit(main, TMax=0.05, Linearize="True", NLinTimes=1, LinTimes=0, LinInputs=1)
+    edit(main, TMax=0.05, Linearize="True", NLinTimes=1, LinTimes=0, LinInputs=inputs)
     command = ["openfast", main.name]
     done = subprocess.run(command, cwd=main.parent, capture_output=True, encoding="utf-8")
     assert done.returncode == 0, done.stdout

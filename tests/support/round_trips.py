@@ -263,7 +263,7 @@ def judged(recipe, deck, folder, work):
         allowed |= dict.fromkeys(excessive, 0.1) | dict.fromkeys(_OF_GENERIC_ROTOR, 0.3)
     is_stated = all(abs(error) <= allowed.get(name, 0) for name, error in excessive.items())
     kinds = {alert.kind for alert in (*notes, *agreement.alerts) if not isinstance(alert, str)}
-    says_so = is_stated or not agreement.holds or bool(kinds & {"moving", "unknown_damping"})
+    says_so = is_stated or not agreement.holds or bool(kinds & {"moving", "unknown_matrices"})
     return Trip(SAYS_SO if says_so else SILENTLY_WRONG, agreement.holds, excessive)
 
 

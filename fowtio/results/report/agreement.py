@@ -10,11 +10,13 @@ from typing import NamedTuple, cast
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, Alert
+from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.errors import FowtioError
 from fowtio.report.document import Block
 from fowtio.report.table import Table, table_of
+from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
 from fowtio.study.study_file import load
@@ -43,7 +45,7 @@ class Agreement(NamedTuple):
 
     @property
     def holds(self) -> bool:
-        """Whether the model can be built, and nothing in the linearisations contradicts it."""
+        """Whether the model floats, and nothing in the linearisations contradicts it."""
         return not any(a.severity == ERROR or a.kind in _CONTRADICTIONS for a in self.alerts)
 
 
@@ -51,19 +53,28 @@ def study_agreement(path: Path) -> Agreement:
     """Build the model of a study file, and compare it with its linearisations."""
     try:
         model = build(load(path))
+        errors = _errors(model)
     except FowtioError as error:
         text = f"The study gives no model yet: {str(error).rstrip('.')}."
         return Agreement((), [Alert(severity=ERROR, code="linearisation", message=text)])
     comparisons = comparisons_of(model)
     differences = [alert for comparison in comparisons for alert in comparison.alerts()]
     others = [alert for alert in _warnings(model) if alert.kind != "other_floater"]
-    return Agreement(comparisons, [*differences, *others])
+    return Agreement(comparisons, [*errors, *differences, *others])
 
 
 def comparisons_of(model: Model) -> list[FileComparison]:
     """Return the comparison of a model with each of its linearisations."""
     source = source_of(model)
     return [compare(system, model) for system in source.linearised] if source else []
+
+
+def _errors(model: Model) -> list[Alert]:
+    """Return the errors of the steady operating point in the calmest load case."""
+    assert model.source is not None
+    calmest = min(model.source.load_cases, key=lambda case: case.wind_speed)
+    points = assemble_model(model, [replace(calmest, turbulence=None)], model.settings)
+    return [alert for alert in operating_point_alerts(points) if alert.severity == ERROR]
 
 
 def _warnings(model: Model) -> list[Alert]:

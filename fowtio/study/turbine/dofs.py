@@ -8,10 +8,8 @@ from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.formats.deck.deck import Deck
 from fowtio.study.study_file import Study
-from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.structure import KnownTurbine
 from model.conventions import PLATFORM_DOFS
-from model.turbine.linearisation.turbine import fixed_frame, mechanical_dofs
 from model.turbine.structure.kinematics import ROTOR_DOFS
 from model.turbine.structure.tower import TOWER_MODES
 
@@ -21,7 +19,7 @@ def study_dofs(
     study: Study,
     deck: Deck | None,
     known: KnownTurbine,
-    files: Sequence[LinFiles],
+    points: Sequence[TurbinePoint],
     *,
     by_blades: bool,
     closed_loop: bool,
@@ -33,14 +31,14 @@ def study_dofs(
     a flexible rotor only in closed loop. `model` has the study's DOFs, or else the platform motions
     and tower modes of ElastoDyn's file.
     """
-    has_matrices = study.turbine is not None or (bool(files) and not by_blades)
+    has_matrices = study.turbine is not None or (bool(points) and not by_blades)
     is_open = study.dofs is None or (study.dofs == ALL_DOFS and deck and not has_matrices)
     if not is_open or (deck and has_matrices and not closed_loop):
         return model.dofs
 
-    of_files = [set(_fixed_frame_dofs(row, model.rotor.blades)) for row in files]
+    of_files = [set(point.matrices.dofs) for point in points]
     elastodyn = known.elastodyn
-    if files and not by_blades:
+    if points and not by_blades:
         modes = set.intersection(*of_files)
         if deck is not None:
             modes = {*deck.elastodyn.dofs, *(modes & set(deck.elastodyn.rotor_dofs))}
@@ -63,8 +61,3 @@ def has_modes(point: TurbinePoint, model: Model) -> bool:
     """Return whether a linearised turbine has all modes of tower and rotor that a model has."""
     modes = set(model.dofs) & {*TOWER_MODES, *ROTOR_DOFS}
     return modes <= set(point.matrices.dofs)
-
-
-def _fixed_frame_dofs(files: LinFiles, blades: int) -> tuple[str, ...]:
-    """Return the linearised degrees of freedom, with multi-blade coordinates for the blades."""
-    return mechanical_dofs(fixed_frame(files.records, blades))[0]

@@ -123,7 +123,7 @@ def with_turbine(
     assembly = _Assembly(study, modules, files, control, linearised, by_blades, notes, pitches)
     model = assembly.with_linearised_parts(model)
     model = assembly.with_wind_loads(model)
-    usable = list(linearised.points)
+    usable = list(linearised.points.values())
     dofs = study_dofs(
         model, study, deck, known, usable, by_blades=by_blades, closed_loop=control.closed_loop
     )

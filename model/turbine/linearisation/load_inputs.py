@@ -15,7 +15,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import PLATFORM_DOFS, move_force, rigid_mass, rotation, skew
+from model.conventions import PLATFORM_DOFS, move_force, move_matrix, rigid_mass, rotation, skew
 from model.dynamics.dofs import reindex
 from model.reuse import cached_property
 from model.turbine.linearisation.state_space import Linearisation
@@ -24,6 +24,8 @@ from model.turbine.structure.tower import TOWER_MODES, polynomial
 
 TOWER_BASE_LOADS = tuple(f"TwrBs{kind}{axis}t" for kind in "FM" for axis in "xyz")
 KILO = 1e3  # ElastoDyn writes loads in kN and kN m
+_ACCELERATION = r"\w+ acceleration"
+SAME_POINT = 0.05  # m; four digits leave up to 0.03
 _NO_MEMBERS = 3e-6  # of the whole mass
 _DRIVES = {"nacelle_yaw": "ED Yaw moment", "generator_azimuth": "ED Generator torque"}
 
@@ -116,12 +118,12 @@ class LoadInputs:
             inverse[:, tower] = couples @ np.linalg.pinv(slopes)
 
         # The torque of the yaw drive or the generator acts on its own DOF alone. Scaling its column
-        # only scales that DOF's equation. It gets 1 on the diagonal (unit inertia), like the other
-        # rotor DOFs, whose columns remain unit vectors.
+        # only scales that DOF's equation. The generator's has an unknown gear ratio, and gets 1 on
+        # the diagonal (unit inertia), like the other rotor DOFs, whose columns remain unit vectors.
         for dof in _DRIVES.keys() & set(self.dofs):
             k = self.dofs.index(dof)
             column = self.accelerations(_DRIVES[dof])[:, 0]
-            inverse[:, k] = column / column[k]
+            inverse[:, k] = column / (np.sign(column[k]) if dof == "nacelle_yaw" else column[k])
         return inverse
 
     @cached_property
@@ -152,10 +154,11 @@ class LoadInputs:
     def added_mass(self) -> NDArray | None:
         """HydroDyn's infinite-frequency added mass (6, 6).
 
-        It is None if members contribute, or unless one potential-flow body lies at the reference
-        point of the platform, which makes the matrix symmetric.
+        It is None if members contribute, or unless there is one potential-flow body.
         """
-        return None if self.member_share > _NO_MEMBERS else self._body_added_mass
+        if self.body_position is None or self.member_share > _NO_MEMBERS:
+            return None
+        return move_matrix(self._of_body(_ACCELERATION), -self.axes @ self.body_position)
 
     @cached_property
     def member_share(self) -> float:
@@ -163,35 +166,45 @@ class LoadInputs:
         if not self.complete:
             return 0.0
         # An acceleration of HydroDyn's mesh alone loads the platform with minus its added mass.
-        members = self._resistance("Morison", r"\w+ acceleration")
+        members = self._resistance("Morison", _ACCELERATION)
         return float(np.abs(members[:3]).sum() / 3 / self.mass_rows[0, 0])
 
     @cached_property
-    def _body_added_mass(self) -> NDArray | None:
-        """The added mass (6, 6) of a single potential-flow body at the reference point, or None."""
-        body = self._resistance("WAMIT", r"\w+ acceleration") if self.complete else None
+    def body_position(self) -> NDArray | None:
+        """The position (3,) of HydroDyn's potential-flow body [m]; None unless it has just one.
+
+        Its added mass is symmetric about its own point. At the position r, the forces F that resist
+        a translation have the further moments r × F, which give r by least squares.
+        """
+        body = self._resistance("WAMIT", _ACCELERATION) if self.complete else None
         if body is None or body.shape != (6, 6):
             return None
-        size = np.sqrt(np.diag(self.mass_rows)[:6])  # makes translations and rotations comparable
-        asymmetry = np.abs((body - body.T) / np.outer(size, size)).max()
-        return body if asymmetry < 0.01 else None
+        forces, moments = body[:3, :3], body[3:, :3] - body[:3, 3:].T
+        if np.trace(forces) < _NO_MEMBERS * self.mass_rows[0, 0]:  # a body that only has springs
+            return np.zeros(3)
+        position, *_ = np.linalg.lstsq(-skew(forces.T).reshape(9, 3), moments.T.ravel())
+        position = self.axes.T @ position
+        return np.where(np.abs(position) < SAME_POINT, 0.0, position.round(2))
 
     @cached_property
     def body_damping(self) -> NDArray | None:
-        """AddBLin (6, 6), without the drag of members; None unless there is one such body."""
-        if self._body_added_mass is None:
-            return None
-        return self._resistance("WAMIT", r"\w+ velocity")
+        """AddBLin (6, 6) about the `body_position`, without the drag of members; or None."""
+        return None if self.body_position is None else self._of_body(r"\w+ velocity")
 
     @cached_property
     def body_stiffness(self) -> NDArray | None:
-        """The sum (6, 6) of hydrostatic stiffness and AddCLin; None as for `body_damping`."""
-        if self._body_added_mass is None:
+        """The sum (6, 6) of hydrostatics and AddCLin about the `body_position`; or None."""
+        if self.body_position is None:
             return None
-        stiffness = self._resistance("WAMIT", "(translation displacement|orientation)")
+        stiffness = self._of_body("(translation displacement|orientation)")
         # A translation of the mesh alone gives the buoyancy a lever, so symmetry gives these terms.
         stiffness[3:, :3] = stiffness[:3, 3:].T
         return stiffness
+
+    def _of_body(self, motion: str) -> NDArray:
+        """Return the `_resistance` (6, 6) of the potential-flow body, about its own point."""
+        assert self.body_position is not None
+        return move_force(self._resistance("WAMIT", motion).T, self.axes @ self.body_position).T
 
     def _resistance(self, mesh: str, motion: str) -> NDArray:
         """Return minus the platform load (6, inputs) per unit motion of a mesh of HydroDyn."""

@@ -99,10 +99,13 @@ def paired_modes(linearised: ConstantMatrices, model: ConstantMatrices) -> dict[
     values, shapes = np.linalg.eig(np.linalg.solve(model.mass, model.stiffness))
     coordinates = np.linalg.inv(shapes)
     projections = coordinates @ np.linalg.inv(model.mass)
-    others = np.linalg.eigvals(np.linalg.solve(linearised.mass, linearised.stiffness))
+    others, other_shapes = np.linalg.eig(np.linalg.solve(linearised.mass, linearised.stiffness))
 
+    # Partners have similar shapes, or else similar frequencies. Equal shapes have an overlap of 1.
+    in_modes = coordinates @ other_shapes
+    overlap = np.abs(in_modes * np.linalg.inv(in_modes).T).clip(max=1.0)
     distance = np.abs(others - values[:, None]) / (np.abs(others) + np.abs(values[:, None]) + _SLOW)
-    _, partners = scipy.optimize.linear_sum_assignment(distance**2)
+    _, partners = scipy.optimize.linear_sum_assignment(distance - overlap)
     # Participation factors (dofs, modes) do not depend on the units of the degrees of freedom.
     _, modes = scipy.optimize.linear_sum_assignment(np.abs(shapes * coordinates.T), maximize=True)
     decays = [np.diag(projections @ part.damping @ shapes).real for part in (linearised, model)]

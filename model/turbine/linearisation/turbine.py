@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 
 from model.conventions import freeze
@@ -77,10 +78,11 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
     Returns
     -------
     Linearisation
-        The operating point of the states is that of the file but for the signs.
+        In its operating point, the platform's angles are a rotation vector.
     """
     sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in record.state_dof])
     transform = np.diag(sign)
+    point = sign * record.state_point
     angles = ("roll", "pitch", "yaw")
     if euler_angles and set(angles) <= set(record.state_dof):
         # Small changes of the three angles transform as their rates do.
@@ -90,6 +92,9 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
         axes = euler_axes(record.state_point[angle_states])
         for rows in (angle_states, rate_states):
             transform[np.ix_(rows, rows)] = axes
+        point[angle_states] = scipy.spatial.transform.Rotation.from_euler(
+            "xyz", point[angle_states]
+        ).as_rotvec()
     if np.array_equal(transform, np.eye(len(sign))):
         return record
 
@@ -100,7 +105,7 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
         A=transform @ record.A @ inverse,
         B=transform @ record.B,
         C=record.C @ inverse,
-        state_point=sign * record.state_point,
+        state_point=point,
         state_derivative=None if derivative is None else transform @ derivative,
     )
 

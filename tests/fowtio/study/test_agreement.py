@@ -11,12 +11,14 @@ import pytest
 
 import fowtio
 from fowtio.formats.mooring.moordyn import write_moordyn
+from fowtio.formats.openfast.edit import set_channels
 from fowtio.resources import case_folder
 from fowtio.results.report.agreement import study_agreement
 from fowtio.study import from_files, linearised_floater
 from fowtio.study.estimates import Sourced, depth_of_moorings
 from fowtio.study.from_files import write_files_study
 from fowtio.study.turbine.linearised.counterpart import Counterpart
+from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
 from tests.support.folders import change, flat_copy
 from tests.support.locked_linearisations import copy_deck, linearise, stored_linearisation
 from tests.support.models import shared_model
@@ -69,6 +71,12 @@ def test_a_mooring_file_that_leaves_its_anchors_to_the_deck_gives_no_depth(tmp_p
     numbers = tmp_path / "MAP.dat"
     numbers.write_text((SPAR / "input/MAP.dat").read_text().replace(" depth ", " -320 "))
     assert depth_of_moorings(numbers).value == 320
+
+
+def test_the_level_springs_of_a_model_test_give_no_depth(tmp_path):
+    springs = tmp_path / "MAP.dat"
+    springs.write_text((SPAR / "input/MAP.dat").read_text().replace(" depth ", " -70 "))
+    assert depth_of_moorings(springs) is None
 
 
 @pytest.mark.reference("decks")
@@ -184,3 +192,28 @@ def test_the_folder_of_linearise_gives_the_deck_wherever_it_is(tmp_path, cli):
         expected.modes().to_pandas().period.values
     )
     assert not fowtio.load(tmp_path / "study.fowt").references  # the trim is no record
+
+
+def of_linearised_deck(deck, tmp_path, *files):
+    """Return the model of the study for a deck's linearisation, moorings and coefficients."""
+    elastodyn = deck.with_name("ElastoDyn.dat")
+    elastodyn.write_text(set_channels(elastodyn.read_text(), TOWER_BASE_LOADS))
+    files = [deck.with_name(name) for name in ("MAP.dat", *files)]
+    folder = folder_of(tmp_path, linearise(deck, inputs=2), deck.parent / "hydro/oc3", *files)
+    study, _ = write_files_study(folder, tmp_path)
+    assert study_agreement(study).holds
+    return fowtio.build(study)
+
+
+@pytest.mark.extended
+@needs_openfast
+@pytest.mark.parametrize("files", [(), ("HydroDyn.dat",)])
+def test_the_platform_is_found_about_any_reference_point(files, tmp_path):
+    deck = copy_deck(tmp_path / "deck", "spar", "")
+    change(deck.with_name("ElastoDyn.dat"), PtfmRefzt=-5, PtfmXZIner=2e8, PtfmYaw=2)
+    change(deck.with_name("HydroDyn.dat"), PtfmRefzt=-2 if files else 0)
+    model, expected = of_linearised_deck(deck, tmp_path, *files), fowtio.build(deck)
+    assert model.reference_point == pytest.approx([0, 0, -5], abs=0.02)
+    assert model.platform.centre == pytest.approx(expected.platform.centre, abs=0.02)
+    assert model.platform.inertia[0, 2] == pytest.approx(expected.platform.inertia[0, 2], rel=0.02)
+    assert model.additional.stiffness == pytest.approx(expected.additional.stiffness, rel=0.01)

@@ -17,7 +17,7 @@ _HORIZONTAL, _TILTS, _YAW = [0, 1], slice(3, 5), 5
 def stated_stiffness(both: Counterpart) -> np.ndarray | None:
     """Return what the load inputs of HydroDyn's body give beyond the model (6, 6), or None."""
     body = both.system.body_stiffness
-    return None if body is None else body - both.water.stiffness[:6, :6]
+    return None if body is None else body - both.body.stiffness
 
 
 def additional_stiffness(both: Counterpart, *, has_same_lines: bool) -> np.ndarray:
@@ -26,15 +26,15 @@ def additional_stiffness(both: Counterpart, *, has_same_lines: bool) -> np.ndarr
     Other mooring lines would pass for springs in surge and sway. Unless the files give HydroDyn's
     own stiffness, these terms are therefore left out if the model may not have the same lines.
     """
-    scale = _scale(_stiffness(both))
+    system, scale = both.system, _scale(_stiffness(both))
     if (stiffness := stated_stiffness(both)) is not None:
-        return _significant(stiffness, np.abs(stiffness) > _LEAST_STATED * scale, both.system)
-    stiffness = both.excess.stiffness[:6, :6]
+        return _significant(stiffness, np.abs(stiffness) > _LEAST_STATED * scale, system)
+    stiffness = move_matrix(both.excess.stiffness[:6, :6], -system.reference_point)
     noise = LEAST_STIFFNESS * scale + np.abs(both.stiffness_uncertainties).sum(axis=0)[:6, :6]
     is_significant = np.abs(stiffness) > noise
     is_significant[_HORIZONTAL, _HORIZONTAL] &= has_same_lines
     is_significant[_TILTS, _YAW] = False  # a yaw turns the moment of an unbalanced heel
-    return _significant(stiffness, is_significant, both.system)
+    return _significant(stiffness, is_significant, system)
 
 
 def additional_damping(both: Counterpart) -> np.ndarray:
@@ -42,15 +42,18 @@ def additional_damping(both: Counterpart) -> np.ndarray:
 
     Unless the files give the damping of HydroDyn's body, it includes a linear part of any drag.
     """
-    body = both.system.body_damping
-    damping = both.excess.damping[:6, :6] if body is None else body - both.water.damping[:6, :6]
+    system = both.system
+    if system.body_damping is None:
+        damping = move_matrix(both.excess.damping[:6, :6], -system.reference_point)
+    else:
+        damping = system.body_damping - both.body.damping
     # Only the symmetric part of a damping matrix takes energy from the motion.
     symmetric = (damping + damping.T) / 2
     critical = 2 * np.sqrt(np.diag(both.of_model.mass)[:6] * _stiffness(both))
     is_significant = np.abs(symmetric) > _LEAST_DAMPING * _scale(critical)
-    is_significant[np.diag_indices(6)] &= np.diag(symmetric + both.water.damping[:6, :6]) > 0
-    is_significant[np.diag_indices(6)] &= both.system.has_known_load
-    return _significant(symmetric, is_significant, both.system)
+    is_significant[np.diag_indices(6)] &= np.diag(symmetric + both.body.damping) > 0
+    is_significant[np.diag_indices(6)] &= system.has_known_load
+    return _significant(symmetric, is_significant, system)
 
 
 def _stiffness(both: Counterpart) -> np.ndarray:
@@ -66,12 +69,11 @@ def _scale(diagonal: np.ndarray) -> np.ndarray:
 def _significant(
     matrix: np.ndarray, is_significant: np.ndarray, system: LinearisedSystem
 ) -> np.ndarray:
-    """Return the significant terms (6, 6) of a matrix about the origin, with three digits.
+    """Return the significant terms (6, 6) of a matrix, with three digits.
 
     A coupling counts only between free motions that have terms of their own, because the finite
     rotations of a linearisation leave couplings that do not exist.
     """
     has_own_term = np.diag(is_significant) & system.free[:6]
     kept = matrix * is_significant * np.outer(has_own_term, has_own_term)
-    moved = move_matrix(kept, -system.reference_point)
-    return np.array([[float(f"{value:z.3g}") for value in row] for row in moved])
+    return np.array([[float(f"{value:z.3g}") for value in row] for row in kept])

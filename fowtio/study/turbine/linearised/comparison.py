@@ -31,15 +31,15 @@ _HEAVE, _YAW = 2, 5
 _HORIZONTAL, _HEELING = ("surge", "sway", "yaw"), ("roll", "pitch")
 _ENTRIES = {
     (PERIOD, _HORIZONTAL): ("AddCLin", "MooringFile", "WtrDpth"),
-    (PERIOD, ("heave",)): ("AddCLin", "HydroFile", "PtfmMass"),
+    (PERIOD, ("heave",)): ("AddCLin", "HydroFile", "PtfmMass", "WtrDens"),
     (PERIOD, _HEELING): ("AddCLin", "PtfmCM", "PtfmIner", "HydroFile"),
     (PERIOD, _TOWER_MODES): ("EDFile", "PtfmIner"),
     (DAMPING, PLATFORM_DOFS): ("AddBLin",),
     (DAMPING, _TOWER_MODES): ("EDFile",),
     (POSITION, _HORIZONTAL): ("AddF0", "MooringFile"),
-    (POSITION, ("heave",)): ("HydroVolume", "PtfmMass", "AddF0"),
+    (POSITION, ("heave",)): ("HydroVolume", "PtfmMass", "WtrDens", "AddF0"),
     (POSITION, _HEELING): ("PtfmCM", "HydroCOB", "AddF0"),
-    (MASS, PLATFORM_DOFS[:3]): ("PtfmMass", "HydroFile"),
+    (MASS, PLATFORM_DOFS[:3]): ("PtfmMass", "HydroFile", "WtrDens"),
     (MASS, PLATFORM_DOFS[3:]): ("PtfmIner", "PtfmCM", "PtfmRef", "HydroFile"),
 }
 _OF_TENSIONS = ("WtrDpth", "MooringFile")
@@ -170,6 +170,8 @@ def _omitted(system: LinearisedSystem, unconfirmed: Sequence[Compared]) -> str:
         sentences.append(f"The files do not confirm {motions}: OpenFAST linearises {part} poorly.")
     if system.lines == "MoorDyn":
         sentences.append("MoorDyn's linearised stiffness is too uncertain to confirm the lines.")
+    if locked := ", ".join(np.array(PLATFORM_DOFS)[~system.free[:6]]):
+        sentences.append(f"The files do not confirm {locked}, which they lack.")
     if system.lines == "none":
         sentences.append("The files have no moorings.")
     return " ".join(sentences)

@@ -10,9 +10,17 @@ import numpy as np
 from fowtio.analysis.model import Model
 from fowtio.study.turbine.lin_deck import drag_of_finite_steps, velocity_step
 from fowtio.study.turbine.linearised.system import LinearisedSystem
-from model.conventions import PLATFORM_DOFS, attitude_rate, move_matrix, rigid_mass, rotation
+from model.conventions import (
+    PLATFORM_DOFS,
+    attitude_rate,
+    move_matrix,
+    rigid_mass,
+    rotation,
+    turn_about_z,
+)
 from model.dynamics.dofs import platform_rotation
 from model.dynamics.force import ConstantMatrices, widen
+from model.hydro.coefficients import infinite_added_mass
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
 from model.turbine.linearisation.finite_steps import (
@@ -22,7 +30,8 @@ from model.turbine.linearisation.finite_steps import (
     weight_slopes,
 )
 from model.turbine.linearisation.turbine import euler_axes
-from model.turbine.structure.contributions import added_mass_contribution, hydrostatic_contribution
+from model.turbine.structure.contributions import hydrostatic_contribution
+from model.turbine.structure.frame import Frame
 
 TENSION_RTOL = 0.02  # it stands for 1 m of depth on catenaries, and includes MoorDyn's segments
 MOORDYN_RTOL = 0.3  # of its linearised stiffness, at best; its nodes touch the seabed one by one
@@ -81,22 +90,31 @@ class Counterpart:
 
     @cached_property
     def water(self) -> ConstantMatrices:
-        """Hydrostatics, added mass and additional matrices, as HydroDyn applies them."""
+        """The terms of `body` about the reference point."""
+        return self._moved(self.body)
+
+    @cached_property
+    def body(self) -> ConstantMatrices:
+        """Hydrostatics, added mass and additional matrices, as HydroDyn has them at the origin."""
         system, model = self.system, self.model
-        parts = [
-            hydrostatic_contribution(model.hydro, "study"),
-            added_mass_contribution(model.hydro, "study"),
-            *([model.additional] if model.additional else []),
-        ]
-        water = self._sum([system.about_reference_point(part) for part in parts])
-        if not system.has_euler_angles:
-            return water
-        # From OpenFAST 4 on, HydroDyn turns the hydrostatic moment with the yaw.
-        buoyancy, _ = system.about_reference_point(parts[0]).static(system.turbine.point)
-        stiffness = np.array(water.stiffness)
-        stiffness[3:6, _YAW] -= np.cross([0.0, 0.0, 1.0], buoyancy[3:6])
-        turning = replace(water, stiffness=stiffness)
-        return _in_fixed_axes(turning, euler_axes(system.turbine.point[3:6]))
+        position = np.append(system.offset[:3], system.angles)
+        force, stiffness = hydrostatic_contribution(model.hydro, "study").static(position)
+        per_angle = np.eye(3)
+        if system.has_euler_angles:  # from OpenFAST 4 on, the hydrostatic load turns with the yaw
+            turn = turn_about_z(position[_YAW])
+            force, stiffness = turn @ force, turn @ stiffness
+            stiffness[3:, _YAW] -= np.cross([0.0, 0.0, 1.0], force[3:])
+            per_angle = euler_axes(system.angles)
+        additional = model.additional or ConstantMatrices("none", PLATFORM_DOFS)
+        body = ConstantMatrices(
+            "water",
+            PLATFORM_DOFS,
+            mass=infinite_added_mass(model.hydro) + additional.mass,
+            damping=additional.damping,
+            stiffness=stiffness + additional.stiffness,
+            force=force + additional.static(position)[0],
+        )
+        return _in_fixed_axes(body, per_angle)
 
     @cached_property
     def moorings(self) -> ConstantMatrices:
@@ -105,20 +123,23 @@ class Counterpart:
         if state is None:
             return ConstantMatrices("no moorings", system.turbine.dofs)
         lines = ConstantMatrices(
-            "moorings",
-            PLATFORM_DOFS,
-            stiffness=state.stiffness,
-            force=state.force,
-            point=system.offset,
+            "lines", PLATFORM_DOFS, stiffness=state.stiffness, force=state.force
         )
-        return system.about_reference_point(_in_fixed_axes(lines, attitude_rate(state.offset[3:])))
+        return self._moved(_in_fixed_axes(lines, attitude_rate(state.offset[3:])))
+
+    def _moved(self, part: ConstantMatrices) -> ConstantMatrices:
+        """Return a term about the reference point, from one about the displaced origin."""
+        turbine = self.system.turbine
+        lever = -rotation(turbine.point[3:6]) @ self.system.reference_point
+        moved = replace(part, **Frame(tuple(lever)).equations(part))
+        return replace(widen(moved, turbine.dofs), point=turbine.point)
 
     @cached_property
     def _mooring_state(self) -> MooringState | None:
         system, mooring = self.system, self.model.mooring
         if mooring is None or system.lines == "none" or not system.has_floater:
             return None
-        return mooring_state(mooring, system.attitude_offset)
+        return mooring_state(mooring, system.offset)
 
     @cached_property
     def _platform(self) -> ConstantMatrices:
@@ -148,14 +169,14 @@ class Counterpart:
                 turbine.dofs,
                 turbine.mass + self._platform.mass,
                 system.acceleration,
-                turbine.point[3:6],
+                system.angles,
                 system.free,
                 self.model.gravity,
                 has_euler_angles=system.has_euler_angles,
             )
             if system.has_euler_angles:
                 mass = self.of_model.mass
-                error += euler_stiffness_error(mass, system.acceleration, turbine.point[3:6])
+                error += euler_stiffness_error(mass, system.acceleration, system.angles)
         return error
 
     @cached_property
@@ -164,9 +185,9 @@ class Counterpart:
         system, mooring = self.system, self.model.mooring
         error = np.zeros((6, 6))
         if system.has_floater and system.lines == "MAP++" and mooring is not None:
-            error = map_stiffness_error(mooring, system.attitude_offset)
+            error = map_stiffness_error(mooring, system.offset)
         part = ConstantMatrices("steps of MAP++", PLATFORM_DOFS, stiffness=error)
-        return system.about_reference_point(part).stiffness
+        return self._moved(part).stiffness
 
     def _sum(self, parts: Sequence[ConstantMatrices]) -> ConstantMatrices:
         """Return the sum of some terms, with their loads at the operating point."""
@@ -219,11 +240,13 @@ class Counterpart:
         system, model = self.system, self.model
         of_step = drag_of_finite_steps(model.drag, model, model.depth, "study")
         growth = 1 + 2 * self._speed / velocity_step(model.depth)
-        of_model = growth * system.about_reference_point(of_step).damping
+        of_model = growth * self._moved(of_step).damping
         if system.body_damping is None or of_model.any():
             return of_model
         # The load inputs tell the damping of HydroDyn's body from that of its members.
-        of_members = system.support.damping - system.body_damping
+        of_members = system.support.damping - move_matrix(
+            system.body_damping, system.reference_point
+        )
         return np.pad(of_members, (0, len(of_model) - 6))
 
     @property

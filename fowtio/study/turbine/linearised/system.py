@@ -10,12 +10,13 @@ import numpy as np
 from fowtio.study.turbine.lin_files import has_euler_angles
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine
-from model.conventions import euler_angles
-from model.dynamics.force import ConstantMatrices, widen
+from model.conventions import attitude_angles, euler_angles, rotation
+from model.dynamics.force import ConstantMatrices
 from model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
 from model.turbine.linearisation.finite_steps import weight_slopes
+from model.turbine.linearisation.load_inputs import SAME_POINT
 from model.turbine.structure.contributions import turbine_contribution
-from model.turbine.structure.frame import Frame, displaced_point
+from model.turbine.structure.frame import displaced_point
 from model.turbine.structure.matrices import structural_matrices
 
 Lines = Literal["MAP++", "MoorDyn", "unknown", "none"]
@@ -47,7 +48,8 @@ class LinearisedSystem:
     bending_inertia : (dofs, dofs) array
         The slopes of the inertia forces at that acceleration, by the tower modes.
     mass, body_stiffness, body_damping : (6, 6) array or None
-        The whole mass, and the terms of HydroDyn's body, if the load inputs give them.
+        The whole mass, and the terms of HydroDyn's body about the origin, if the load inputs give
+        them.
     has_deck : bool
         Whether the deck that made the files is known, so that the study may have another floater.
     has_floater : bool
@@ -85,23 +87,17 @@ class LinearisedSystem:
 
     @property
     def offset(self) -> np.ndarray:
-        """The motions (6,) of the platform's origin at the operating point [m, rad]."""
-        return displaced_point(-self.reference_point, self.turbine.point[:6])[0]
+        """The motions (6,) of the platform's origin at the operating point, with its `attitude`."""
+        point = self.turbine.point[:6]
+        motions = np.append(point[:3], attitude_angles(rotation(point[3:])))
+        return displaced_point(-self.reference_point, motions)[0]
 
     @property
-    def attitude_offset(self) -> np.ndarray:
-        """The `offset` with the angles of the model's `attitude`, instead of those of the files."""
-        offset = self.offset
-        if not self.has_euler_angles:
-            return offset
-        # One step of Newton's method inverts the conversion, which is nearly the identity.
-        converted, jacobian = euler_angles(offset[3:])
-        return offset + np.pad(np.linalg.solve(jacobian, offset[3:] - converted), (3, 0))
-
-    def about_reference_point(self, part: ConstantMatrices) -> ConstantMatrices:
-        """Return a term of a floater about the reference point, in the DOFs of the turbine."""
-        origin = Frame(tuple(-self.reference_point))
-        return widen(replace(part, **origin.equations(part)), self.turbine.dofs)
+    def angles(self) -> np.ndarray:
+        """The platform's roll, pitch and yaw (3,) as the files have them [rad]."""
+        if self.has_euler_angles:
+            return euler_angles(self.offset[3:])[0]
+        return self.turbine.point[3:6]
 
 
 def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> LinearisedSystem:
@@ -117,10 +113,13 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
     turbine = turbine_contribution(linearised.about_reference_point)
     if is_calm and known.elastodyn is not None:
         turbine = _with_structure(turbine, derivatives.rigid_dofs, known)
+    reference_point = masses.known.structure.reference_point
+    body = files.inputs.body_position  # its matrices are of use if it lies at the origin
+    has_body = body is not None and np.allclose(body, -reference_point, atol=SAME_POINT)
     return LinearisedSystem(
         name=files.name,
         wind_speed=derivatives.wind_speed,
-        reference_point=masses.known.structure.reference_point,
+        reference_point=reference_point,
         turbine=turbine,
         support=linearised.support,
         free=derivatives.free,
@@ -132,8 +131,8 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         has_euler_angles=has_euler_angles(files.records[0]) and bool(derivatives.free[3:6].all()),
         has_few_digits=files.has_few_digits,
         mass=None if files.mass is None else files.mass[:6, :6],
-        body_stiffness=files.inputs.body_stiffness,
-        body_damping=files.inputs.body_damping,
+        body_stiffness=files.inputs.body_stiffness if has_body else None,
+        body_damping=files.inputs.body_damping if has_body else None,
         has_deck=linearised.candidates.certain,
         has_floater=_has_floater(linearised),
         distorted_by="SubDyn"
