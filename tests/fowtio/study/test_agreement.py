@@ -10,6 +10,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.edit import set_channels
 from fowtio.resources import case_folder
@@ -22,6 +23,7 @@ from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
 from tests.support.folders import change, flat_copy
 from tests.support.locked_linearisations import copy_deck, linearise, stored_linearisation
 from tests.support.models import shared_model
+from tests.support.qtf_samples import out_text
 from validation.tools.third_party import SHARED
 
 OC4, SPAR = case_folder("oc4_deepcwind"), case_folder("oc3_spar")
@@ -77,6 +79,17 @@ def test_the_level_springs_of_a_model_test_give_no_depth(tmp_path):
     springs = tmp_path / "MAP.dat"
     springs.write_text((SPAR / "input/MAP.dat").read_text().replace(" depth ", " -70 "))
     assert depth_of_moorings(springs) is None
+
+
+def test_the_listing_of_wamit_gives_volume_and_depth(tmp_path):
+    deck = shared_model(SPAR / "input/oc3.fst")
+    folder = folder_of(tmp_path, SPAR / "input/hydro/oc3", SPAR / "input/MAP.dat")
+    hull = {"volume": deck.hydro.volume, "centre_of_buoyancy": np.array([0, 0, -62.07])}
+    hydro = replace(read_hydro(folder / "oc3.1"), depth=deck.depth, **hull)
+    (folder / "oc3.out").write_text(out_text(hydro))
+    study, _ = write_files_study(folder, tmp_path)
+    assert re.search(r"^8029.2\d* +HydroVolume .* oc3.out", study.read_text(), re.MULTILINE)
+    assert re.search(r"^320 +WtrDpth .* oc3.out", study.read_text(), re.MULTILINE)
 
 
 @pytest.mark.reference("decks")
@@ -217,3 +230,13 @@ def test_the_platform_is_found_about_any_reference_point(files, tmp_path):
     assert model.platform.centre == pytest.approx(expected.platform.centre, abs=0.02)
     assert model.platform.inertia[0, 2] == pytest.approx(expected.platform.inertia[0, 2], rel=0.02)
     assert model.additional.stiffness == pytest.approx(expected.additional.stiffness, rel=0.01)
+
+
+@pytest.mark.extended
+@needs_openfast
+def test_a_free_nacelle_without_elastodyn_gives_the_periods(tmp_path):
+    deck = copy_deck(tmp_path / "deck", "spar", "")
+    change(deck.with_name("ElastoDyn.dat"), YawDOF=True)
+    found, expected = (m.modes() for m in (of_linearised_deck(deck, tmp_path), fowtio.build(deck)))
+    periods = [modes.to_pandas().period[["pitch", "yaw"]].values for modes in (found, expected)]
+    assert periods[0] == pytest.approx(periods[1], rel=0.02)
