@@ -402,7 +402,7 @@ def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) 
         Some runs have failed; the records of the others are kept.
     """
     missing = [run for run in runs if not record(folder, run).exists()]
-    message = "OpenFAST: %d of %d runs done; this takes minutes for each hour"
+    message = "OpenFAST: %d of %d runs done; an hour takes from minutes to hours"
     if missing:
         with workers(jobs, threads=True) as on_workers:
             outcomes = on_workers(lambda run: _run(run, folder, program), missing, message=message)

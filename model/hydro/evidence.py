@@ -112,21 +112,22 @@ def reference_misfit(
     return ReferenceMisfit(heights, np.where(is_shifted, point, 0.0), is_explained)
 
 
-def implausible_added_mass_height(hydro: HydroCoefficients) -> float | None:
-    """Return the height [m] at which the added mass of a deep hull acts, unless it is submerged.
+def added_mass_height(hydro: HydroCoefficients) -> float | None:
+    """Return the height [m] at which the added mass of a deep hull acts; None for other hulls.
 
     In long waves, the added mass of a column acts at A15 / A11, near its centre of buoyancy. A hull
     counts as deep if its mean draft V / A_w exceeds √A_w; on a barge, that height can be positive.
     """
     area = np.asarray(hydro.hydrostatic_stiffness)[_HEAVE, _HEAVE] / (hydro.density * hydro.gravity)
-    added_mass = hydro.added_mass[0]
-    if not (
-        hydro.volume and hydro.volume > max(area, 0.0) ** 1.5 and added_mass[_SURGE, _SURGE] > 0
-    ):
-        return None
-    height = float(added_mass[_SURGE, _PITCH] / added_mass[_SURGE, _SURGE])
-    has_coupling = added_mass[_SURGE, _PITCH] != 0  # a simplified file may omit it
-    return height if has_coupling and height > -_SUBMERGED * hydro.length_scale else None
+    of_surge, of_pitch = hydro.added_mass[0][_SURGE, [_SURGE, _PITCH]]
+    is_deep = hydro.volume and hydro.volume > max(area, 0.0) ** 1.5
+    has_coupling = of_surge > 0 and of_pitch != 0  # a simplified file may omit it
+    return float(of_pitch / of_surge) if is_deep and has_coupling else None
+
+
+def is_submerged(hydro: HydroCoefficients, height: float) -> bool:
+    """Return whether a height [m] lies well below still water, for the size of a hull."""
+    return height <= -_SUBMERGED * hydro.length_scale
 
 
 def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:

@@ -41,6 +41,7 @@ _COLUMNS = {
 }
 _HEADER_LINES = 3  # of each section: title, names of the columns, and units
 _ANCHOR_ROW = re.compile(r"\s*\d+\s+fix(ed)?\s", re.IGNORECASE)
+_LEAST_STRAIN = 1e-11
 _MOST_REPEATS = 72
 _KINDS = {"fix": "fixed", "fixed": "fixed", "vessel": "vessel", "connect": "connect"}
 _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
@@ -189,7 +190,9 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
             text[-1] += " linear_spring"
         if system.seabed_offset[j] == np.inf:
             text[-1] += " omit_contact"
-    text += [rule("SOLVER OPTIONS"), "Option", "(-)", "outer_tol 1e-6"]
+    # MAP++ balances connecting nodes to a force [N], which the rounding of the tensions must allow.
+    tolerance = max(_LEAST_STRAIN * float(np.max(system.axial_stiffness, initial=0.0)), 1e-6)
+    text += [rule("SOLVER OPTIONS"), "Option", "(-)", f"outer_tol {tolerance:.1e}"]
     return write_file(path, "\n".join(text) + "\n")
 
 

@@ -20,6 +20,7 @@ from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
 from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.evidence import added_mass_height, is_submerged
 from model.hydro.morison import diffraction_coefficient
 from model.hydro.radiation import radiation_consistency
 from model.hydro.strip.shape import buoyancy
@@ -484,6 +485,13 @@ def member_draft(model: Model) -> float:
 
 
 def draft(model: Model) -> float:
-    """Return the draft [m] of the members or, without them, of a hull with vertical walls."""
-    area = waterplane_area(model.hydro)
-    return member_draft(model) or ((model.hydro.volume or 0.0) / area if area > 0 else 0.0)
+    """Return the draft [m] of the members or, without them, an estimate from the coefficients.
+
+    Vertical walls would have the draft V / A_w. Below a narrow neck, the hull ends at about twice
+    the depth at which its added mass acts.
+    """
+    hydro, area = model.hydro, waterplane_area(model.hydro)
+    if (of_members := member_draft(model)) or area <= 0:
+        return of_members
+    of_walls, height = (hydro.volume or 0.0) / area, added_mass_height(hydro)
+    return min(of_walls, -2 * height) if height and is_submerged(hydro, height) else of_walls

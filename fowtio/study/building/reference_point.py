@@ -15,8 +15,9 @@ from model.hydro.evidence import (
     WAVES,
     BuoyancyEstimate,
     ReferenceMisfit,
+    added_mass_height,
     buoyancy_force,
-    implausible_added_mass_height,
+    is_submerged,
     reference_misfit,
     weight_of,
 )
@@ -103,7 +104,8 @@ def _misfit_alert(
 
 def _without_geometry(model: Model, study: Study, modules: Modules) -> Iterator[Alert]:
     """Yield a warning if the added mass of a deep hull does not act below still water."""
-    if (height := implausible_added_mass_height(model.hydro)) is not None:
+    height = added_mass_height(model.hydro)
+    if height is not None and not is_submerged(model.hydro, height):
         text = (
             "The response in roll and pitch may be wrong. The added mass in surge acts at z ="
             f" {height:.2f} m (A15 / A11), but in so deep"

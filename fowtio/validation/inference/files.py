@@ -26,6 +26,7 @@ _MODULES = (
     "|SrvD|UA"
 )
 _OF_MODULE = re.compile(rf"(\.({_MODULES})\d*([._].+)?|^(Line|Rod|Body)\d+)\.out$")
+_SPECTRA = b"Frequency ["  # the first column of the tables that a validation writes
 
 
 class FoundRecords(NamedTuple):
@@ -75,7 +76,7 @@ def _in_folder(folder: Path, channels: Sequence[ChannelName]) -> FoundRecords:
             continue
         known = None if file.suffix == ".fowt" else series_format_of(file)
         if known is None:
-            if file.suffix.lower() in UNREAD_RECORDS:
+            if file.suffix.lower() in UNREAD_RECORDS and _SPECTRA not in read_head(file)[:20]:
                 passed_over.append(file)
         elif known is OPENFAST_OUT and _is_log(file):
             passed_over.append(file)

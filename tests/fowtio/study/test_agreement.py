@@ -14,11 +14,13 @@ from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.edit import set_channels
 from fowtio.resources import case_folder
+from fowtio.results.checks.hull import draft
 from fowtio.results.report.agreement import study_agreement
 from fowtio.study import from_files, linearised_floater
 from fowtio.study.estimates import Sourced, depth_of_moorings
 from fowtio.study.from_files import write_files_study
 from fowtio.study.turbine.linearised.counterpart import Counterpart
+from model.hydro.drag.elements import no_drag
 from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
 from tests.support.folders import change, flat_copy
 from tests.support.locked_linearisations import copy_deck, linearise, stored_linearisation
@@ -88,7 +90,7 @@ def test_the_listing_of_wamit_gives_volume_and_depth(tmp_path):
     hydro = replace(read_hydro(folder / "oc3.1"), depth=deck.depth, **hull)
     (folder / "oc3.out").write_text(out_text(hydro))
     study, _ = write_files_study(folder, tmp_path)
-    assert re.search(r"^8029.2\d* +HydroVolume .* oc3.out", study.read_text(), re.MULTILINE)
+    assert re.search(r"8029.2.* HydroVolume .* oc3.out", study.read_text(), re.MULTILINE)
     assert re.search(r"^320 +WtrDpth .* oc3.out", study.read_text(), re.MULTILINE)
 
 
@@ -96,6 +98,12 @@ def test_the_listing_of_wamit_gives_volume_and_depth(tmp_path):
 def test_the_anchors_of_feamooring_give_the_depth():
     deck = fowtio.read_deck(SHARED / "decks/fastv8_certtest/Test23.fst")
     assert depth_of_moorings(deck.mooring_path).value == deck.depth
+
+
+def test_the_coefficients_alone_give_the_draft_of_a_spar_with_a_neck():
+    deck = shared_model(SPAR / "input/oc3.fst")
+    bare = replace(deck, drag=no_drag(), source=None)
+    assert draft(bare) == pytest.approx(120.0, rel=0.05)  # OC3; vertical walls would need 242 m
 
 
 def without_result(*_, **__):

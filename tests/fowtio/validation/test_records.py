@@ -85,6 +85,7 @@ def test_a_record_in_a_folder_is_known_by_its_content(tmp_path):
     (tmp_path / "own_names.txt").write_text(f"Time (s)\tZ (mm)\tCell (N)\n{rows}")
     (tmp_path / "wind.txt").write_text(rows)
     (tmp_path / "test.mat").write_bytes(b"MATLAB 5.0\0")
+    (tmp_path / "noise_waves.csv").write_text("Frequency [Hz],PtfmSurge model [m/m]\n0.005,5.4\n")
     records, passed_over = ({file.name for file in files} for files in find_records([tmp_path]))
     assert records == {"a.txt", "a.dat", "b.asc", "own_names.txt"}
     assert passed_over == {"wind.txt", "test.mat"}

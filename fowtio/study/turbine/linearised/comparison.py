@@ -144,7 +144,7 @@ def compare(system: LinearisedSystem, model: Model) -> FileComparison:
         files=system.name,
         wind_speed=system.wind_speed,
         values=tuple(values),
-        omitted=_omitted(system, unconfirmed),
+        omitted=_omitted(system, values, unconfirmed),
         additions=_additions(both, {value.quantity for value in values if not value.agrees}),
     )
 
@@ -161,7 +161,9 @@ def _additions(both: Counterpart, differing: set[str]) -> dict[str, np.ndarray]:
     return {name: matrix for name, matrix in matrices.items() if matrix.any()}
 
 
-def _omitted(system: LinearisedSystem, unconfirmed: Sequence[Compared]) -> str:
+def _omitted(
+    system: LinearisedSystem, values: Sequence[Compared], unconfirmed: Sequence[Compared]
+) -> str:
     if not system.has_floater:
         return "The files confirm only the turbine, on their own support, and not the floater."
     sentences = []
@@ -169,7 +171,10 @@ def _omitted(system: LinearisedSystem, unconfirmed: Sequence[Compared]) -> str:
         part = "SubDyn" if system.distorted_by == "SubDyn" else "filled or buoyant members"
         sentences.append(f"The files do not confirm {motions}: OpenFAST linearises {part} poorly.")
     if system.lines == "MoorDyn":
-        sentences.append("MoorDyn's linearised stiffness is too uncertain to confirm the lines.")
+        known = {value.of for value in (*values, *unconfirmed) if value.quantity == PERIOD}
+        others = ", ".join(dof for dof in _motions(system) if dof not in known)
+        what = f"the lines or the periods of {others}" if others else "the lines"
+        sentences.append(f"MoorDyn's linearised stiffness is too uncertain to confirm {what}.")
     if locked := ", ".join(np.array(PLATFORM_DOFS)[~system.free[:6]]):
         sentences.append(f"The files do not confirm {locked}, which they lack.")
     if system.lines == "none":

@@ -241,9 +241,9 @@ class Counterpart:
         of_step = drag_of_finite_steps(model.drag, model, model.depth, "study")
         growth = 1 + 2 * self._speed / velocity_step(model.depth)
         of_model = growth * self._moved(of_step).damping
-        if system.body_damping is None or of_model.any():
+        if system.body_damping is None or (of_model.any() and system.lines != "MoorDyn"):
             return of_model
-        # The load inputs tell the damping of HydroDyn's body from that of its members.
+        # The load inputs tell the damping of HydroDyn's body from that of members and lines.
         of_members = system.support.damping - move_matrix(
             system.body_damping, system.reference_point
         )
