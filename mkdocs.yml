@@ -130,7 +130,7 @@ nav:
       - New load cases: validation/blind.md
       - Hydrodynamics, moorings and hull: validation/floater_validation.md
       - Turbine, controller and events: validation/turbine_validation.md
-      - Turbines from linearisation files: validation/linearisations.md
+      - Studies from linearisation files: validation/linearisations.md
       - The FMU: validation/export_validation.md
       - One input at a time: validation/differential.md
       - Error rates of the validation: validation/error_rates.md
