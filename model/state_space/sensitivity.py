@@ -35,9 +35,10 @@ _CHANNEL_LOSS, _PLATFORM_LOSS = 5e-5, 2e-3
 _MARGIN = 1.25  # on the size of the responses that count in the fits
 _SHARP = 0.3  # that of a mode whose own loss factor is about twice the added one
 _FOLLOWED = 0.05  # relative change of a response by the error of the radiation fit
-# Where `_CHANNEL_LOSS` changes a response by more than _NARROW, its peak is narrower than any pole
-# of a wave filter. The filter cannot make up for the radiation fit there, so the limit is lower.
-_NARROW = 0.02
+# Within this distance of a pole, a response varies faster than any wave filter. The filter cannot
+# make up for the radiation fit there, so the limit is lower.
+_NARROW = 1.25e-3  # relative to the frequency
+_NARROW_AT_LEAST = 2e-3  # rad/s at full scale, the smallest decay of a wave filter's poles
 _FOLLOWED_IN_PEAK = 0.015
 _INHERITED = 0.007  # weighted error from the other fits: half of what a wave filter may have
 _PLATFORM_UNITS = ("m",) * 3 + ("rad",) * 3
@@ -291,7 +292,8 @@ def force_targets(
 
     # A response counts neither where the radiation fit is poor, nor in a sharp resonance.
     gain_error = gain_of(replace(exact, radiation=fitted.radiation)) - gain
-    tolerance = _radiation_tolerance(response, damped)
+    full_scale_omega = omega / frequency_factor(exact.system.time_scale)
+    tolerance = _radiation_tolerance(full_scale_omega, response, damped)
     unaffected = np.linalg.norm(gain_error, axis=2) < tolerance * np.linalg.norm(gain, axis=2)
     valid = unaffected & _smooth(response, damped)
 
@@ -338,12 +340,16 @@ def _attainable(weight: NDArray, inherited: NDArray, size: NDArray) -> NDArray:
     return np.maximum(wanted, least_weight / np.where(weight > 0, weight, 1.0))
 
 
-def _radiation_tolerance(response: NDArray, damped: NDArray) -> NDArray:
+def _radiation_tolerance(omega: NDArray, response: NDArray, damped: NDArray) -> NDArray:
     """Return the relative error due to the radiation fit that a fitted wave force may make up for.
 
-    It is lower in a narrow peak, where a little added damping (`damped`) changes the `response`.
+    It is lower in a narrow peak, where a little added damping (`damped`) changes the `response`
+    (frequencies, channels) at omega [rad/s].
     """
-    in_narrow_peak = np.abs(damped - response) > _NARROW * np.abs(response)
+    # A loss factor η moves a pole by η ω / 2. At a distance d, the response changes by η ω / (2 d).
+    distance = np.maximum(_NARROW * omega, _NARROW_AT_LEAST)
+    change = _CHANNEL_LOSS * omega / (2 * distance)
+    in_narrow_peak = np.abs(damped - response) > change[:, None] * np.abs(response)
     return np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
 
 
