@@ -1,17 +1,18 @@
 """Seeded round trips: from a bundled deck, through OpenFAST and a folder of files, to a study.
 
-`python -m tests.support.round_trips` prints the outcome of each seed, and the counts.
+`python -m tests.support.round_trips` prints their counts, and logs the outcome of each seed.
 """
 
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
-from collections import Counter
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 
 import fowtio
 from fowtio.analysis.load_case_points import steady_case
@@ -24,6 +25,7 @@ from fowtio.study.from_files import is_complete, write_files_study
 from model.conventions import PLATFORM_DOFS
 from tests.support import ROOT
 from tests.support.folders import change, flat_copy
+from validation.tools.tables import print_table
 
 SEEDS = range(84)
 FLOATERS = ("spar_5mw", "semi_5mw", "barge_5mw", "semi_10mw", "semi_15mw", "semi_22mw", "tlp_5mw")
@@ -309,16 +311,18 @@ def _excessive_errors(recipe, model, deck):
 
 
 def main():
-    counts = Counter()
+    outcomes = [RIGHT, RIGHT_WITH_EDITS, SAYS_SO, SILENTLY_WRONG]
+    rows = [*outcomes, "right, but the comparison of `init` objects"]
+    counts = pd.DataFrame(0, pd.Index(rows, name="Outcome"), ["Complete", "Incomplete"])
     for seed in SEEDS:
         recipe = recipe_of(seed)
         with tempfile.TemporaryDirectory() as work:
             trip = round_trip(recipe, Path(work))
-        print(seed, recipe, trip, flush=True)
-        kind = "complete" if recipe.is_complete else "incomplete"
-        counts[kind, trip.outcome, "confirmed" if trip.is_confirmed else "not confirmed"] += 1
-    for key, count in sorted(counts.items()):
-        print(count, *key, sep=", ")
+        print(seed, recipe, trip, file=sys.stderr, flush=True)
+        kind = "Complete" if recipe.is_complete else "Incomplete"
+        counts.loc[trip.outcome, kind] += 1
+        counts.loc[rows[-1], kind] += trip.outcome == RIGHT and not trip.is_confirmed
+    print_table(counts)
 
 
 if __name__ == "__main__":

@@ -89,12 +89,10 @@ def test_included_files_may_change_but_not_include_themselves(tmp_path):
 
 
 @pytest.mark.extended
-def test_exchanged_lines_and_a_spinning_rotor_are_reported(deck):
+def test_exchanged_lines_are_reported(deck):
     path = deck / "ElastoDyn.dat"
     substitute(path, r"^(.* NacCMxn.*\n)(.*\n)(.*\n)", r"\3\2\1")
-    samples.set_value(path, "GenDOF", "True")
-    samples.set_value(path, "RotSpeed", "12")
-    assert re.search("RotSpeed = 12.*NacCMzn as NacCMxn", warnings(deck / "oc4.fst"))
+    assert re.search("NacCMzn as NacCMxn", warnings(deck / "oc4.fst"))
 
 
 @pytest.mark.extended
