@@ -21,7 +21,7 @@ class FormatError(FowtioError):
     """A file does not have the expected format.
 
     Parameters: path of the file; line number from 1 (None when the whole file is meant);
-    what was expected and what was found there; hint, what to do about it.
+    what was expected and what was found there; hint, what to do about it; sheet of a workbook.
     """
 
     def __init__(
@@ -31,14 +31,18 @@ class FormatError(FowtioError):
         expected: str = "",
         found: str = "",
         hint: str = "",
+        *,
+        sheet: str = "",
     ) -> None:
         self.path = Path(path)
         self.line = line
+        self.sheet = sheet
         self.expected = expected
         self.found = found
         self.hint = hint
 
-        where = f"{path}" if line is None else f"{path}, line {line}"
+        where = f"{path}, sheet {sheet!r}" if sheet else f"{path}"
+        where += "" if line is None else f", line {line}"
         parts = [
             f"expected {expected}" if expected else "",
             f"found {_shorten(found)}" if found else "",
@@ -54,12 +58,14 @@ class Problem:
     text: str
     path: Path | None = None
     line: int | None = None
+    sheet: str = ""
 
     def __str__(self) -> str:
         if self.path is None:
             return self.text
         line = f", line {self.line}" if self.line else ""
-        return f"{self.path}{line}: {self.text}"
+        sheet = f", sheet {self.sheet!r}" if self.sheet else ""
+        return f"{self.path}{sheet}{line}: {self.text}"
 
 
 class CaseError(FowtioError):

@@ -133,6 +133,8 @@ class LoadCase:
             require_type("sea", sea, SeaState, "fowtio.SeaState; still water has kind='still'")
         require_type("parked", self.parked, Parked | None, "fowtio.Parked or None")
         require_type("current", self.current, Current | None, "fowtio.Current or None")
+        if {"\n", "\r", "\0"} & set(self.name):  # no study file could hold it
+            raise ValueError(f"load case {self.name!r}: write its name in one line")
         for name in ("wind_speed", "hours", "safety"):
             if not 0 <= (value := getattr(self, name)) < np.inf:
                 raise ValueError(f"load case {self.name!r}: {name} is {value}, expected 0 or more")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
 from pathlib import Path
@@ -10,12 +9,14 @@ from typing import Any
 
 from fowtio.alerts import with_count
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.format import Inspection, read_head
+from fowtio.formats.format import Inspection, head_text, read_head
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
-from fowtio.formats.registry import inspect
+from fowtio.formats.metocean.record import METOCEAN
+from fowtio.formats.registry import FORMATS, inspect
 from fowtio.formats.text import read_lines
 from fowtio.report.document import Bullets, Document, Rows
 
+_TABLES = (".csv", ".tsv", ".txt", ".xlsx", ".xlsm")
 _MESHES = (".gdf", ".stl", ".msh")
 Contents = list[tuple[str, str]]
 
@@ -68,33 +69,39 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
         ".cost": ("cost file", _cost),
         ".opt": ("optimisation file", _optimisation),
     }
-    with path.open("rb") as stream:
-        first_line = stream.readline(200)
-    if suffix in (".csv", ".xlsx") and _has_load_cases(path):
-        return "table of load cases", _load_cases
+    first_line = head_text(read_head(path))[:200].partition("\n")[0]
     for name, check in kinds.values():
-        if f"FOWTIO {name}".upper().encode() in first_line.upper():
+        if f"FOWTIO {name}".upper() in first_line.upper():
             return name, check
-    return kinds.get(suffix)
+    return _table_kind(path) if suffix in _TABLES else kinds.get(suffix)
 
 
-def _has_load_cases(path: Path) -> bool:
-    """Return whether the headings of a CSV or Excel file are those of a table of load cases.
+def _table_kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
+    """Tell tables of load cases and of line strengths from those over time or frequency."""
+    from fowtio.lifetime.moorings.settings import strength_columns
+    from fowtio.lifetime.sources import is_record
+    from fowtio.study.load_case_table import case_columns
 
-    This holds for an Hs-Tp scatter matrix, and for a table with the column WindSpeed or Safety. A
-    column of time marks the latter as a metocean record instead.
-    """
-    from fowtio.study.load_case_table import column_name, table_rows
-    from fowtio.study.scatter_matrix import is_scatter_matrix
+    head = read_head(path)
+    if any(known.recognises(path, head) for known in FORMATS if known is not METOCEAN):
+        return None
+    if is_record(path):
+        return None
+    if case_columns(path) & {"WindSpeed", "Hours", "Probability", "Safety"}:
+        return "table of load cases", _load_cases
+    with suppress(FormatError):  # the readers of the other tables report it
+        if "Lines" in strength_columns(path).cells:
+            return "table of line strengths", _line_strength
+    return None
 
-    try:
-        headings = next((cells for _, cells in table_rows(path)), [""])
-    except FormatError:
-        return False  # the readers of the other tables report the error
-    text = " ".join(headings).lower()
-    scatter = is_scatter_matrix(headings) and bool(re.search("hs|hm0", headings[0].lower()))
-    has_wind = "windspeed" in text or "Safety" in map(column_name, headings)
-    return scatter or (has_wind and "time" not in text)
+
+def _line_strength(path: Path) -> Contents:
+    """Read a table of line strengths, and return how it is understood as (label, text) rows."""
+    from fowtio.lifetime.moorings.settings import read_line_strength, strength_columns
+
+    columns = strength_columns(path)
+    lines = [line for row in read_line_strength(path) for line in row.lines]
+    return [*columns.table.describe(columns.meanings), ("lines", " ".join(lines))]
 
 
 def _load_cases(path: Path) -> Contents:
@@ -106,6 +113,7 @@ def _load_cases(path: Path) -> Contents:
     speeds = [case.wind_speed for case in cases]
     names = dict.fromkeys(case.design_case for case in cases if case.design_case)
     return [
+        *cases.reading,
         ("load cases", str(len(cases))),
         ("design load cases", ", ".join(names) or "none named"),
         ("wind speeds", f"{min(speeds):g} to {max(speeds):g} m/s"),

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 import tomllib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
@@ -116,8 +116,10 @@ def open_workbook(path: Path) -> Iterator[Any]:
             yield book
 
 
-def sheet_rows(path: Path, sheet: Any, max_rows: int | None = None) -> list[tuple]:
-    """Return the cells of each row of a sheet, up to its last value; an empty row has none.
+def sheet_rows(
+    path: Path, sheet: Any, text_of: Callable[[Any], str], max_rows: int | None = None
+) -> list[list[str]]:
+    """Return the texts of the cells in the rectangle from A1 to the last values of a sheet.
 
     Raises
     ------
@@ -125,12 +127,13 @@ def sheet_rows(path: Path, sheet: Any, max_rows: int | None = None) -> list[tupl
         The rectangle around all values is large and nearly empty.
     """
     sheet.reset_dimensions()  # otherwise each row is padded to the range that the file claims
-    rows: list[tuple] = []
+    rows: list[list[str]] = []
     values = width = spanned = 0
     for number, cells in enumerate(sheet.iter_rows(max_row=max_rows), start=1):
         spanned += len(cells)
-        if filled := [k for k, cell in enumerate(cells) if cell.value is not None]:
-            rows += [()] * (number - 1 - len(rows)) + [cells[: filled[-1] + 1]]
+        texts = list(map(text_of, cells))
+        if filled := [k for k, text in enumerate(texts) if text]:
+            rows += [[]] * (number - 1 - len(rows)) + [texts[: filled[-1] + 1]]
             values += len(filled)
             width = max(width, filled[-1] + 1)
         if max(spanned, width * len(rows), number) > max(FREE_CELLS, SPARSENESS * values):
@@ -140,7 +143,7 @@ def sheet_rows(path: Path, sheet: Any, max_rows: int | None = None) -> list[tupl
                 found=f"{values} values in {number} rows and {max(width, len(cells))} columns",
                 hint=f"Delete the cells of the sheet {sheet.title!r} that lie far from the table",
             )
-    return rows
+    return [row + [""] * (width - len(row)) for row in rows]
 
 
 def load_dataset(path: Path, expected: str = "a netCDF file", **options: Any) -> xr.Dataset:

@@ -2,25 +2,32 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 from fowtio.atomic import atomic_file
 from fowtio.formats.text import is_number
 from fowtio.lazy import pd
 
-_FORMULA_STARTS = ("=", "+", "-", "@")
+# Apostrophes that a text has in these places are guarded too, so that they are read back.
+_GUARDED_START = re.compile(r"'*[\s=+\-@]")
+_GUARDED_END = re.compile(r"\s'*\Z")
 
 
 def as_cell(value: object) -> object:
-    """Return a text behind an apostrophe if a spreadsheet would evaluate it (CWE-1236)."""
+    """Return a text behind an apostrophe if a spreadsheet would evaluate it (CWE-1236).
+
+    An apostrophe also keeps the blanks at either end.
+    """
     if not isinstance(value, str) or value == "-" or is_number(value):
         return value
-    return f"'{value}" if value.lstrip().startswith(_FORMULA_STARTS) else value
+    return "'" * bool(_GUARDED_START.match(value)) + value + "'" * bool(_GUARDED_END.search(value))
 
 
 def from_cell(cell: str) -> str:
-    """Return a text without the apostrophe that `as_cell` has put before it."""
-    return cell.removeprefix("'") if cell[1:].startswith(_FORMULA_STARTS) else cell
+    """Return a text without the apostrophes that `as_cell` has added."""
+    cell = cell.removesuffix("'") if _GUARDED_END.search(cell) else cell
+    return cell.removeprefix("'") if _GUARDED_START.match(cell) else cell
 
 
 def write_csv(table: pd.DataFrame, path: str | Path, digits: int | None = None) -> Path:

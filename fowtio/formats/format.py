@@ -8,6 +8,10 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import FormatError
+from fowtio.formats.text import decoded, split_lines
+from model.reuse import shared_results
+
+_NOT_ASCII = bytes(range(128, 256))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,13 +94,16 @@ class SeveralBodies(FormatError):
         )
 
 
+@shared_results(1)  # every format asks for the same file
+def head_text(head: bytes) -> str:
+    """Return the text in the first bytes of a file, to recognise its format; empty if binary."""
+    text = decoded(head.rstrip(_NOT_ASCII))  # the last character may be cut in two
+    return "" if "\0" in text else text
+
+
 def head_lines(head: bytes) -> list[str]:
-    """Return the lines in the first bytes of a file, to recognise its format; none if binary."""
-    is_utf16 = head[:2] in (b"\xff\xfe", b"\xfe\xff")  # a byte-order mark
-    if b"\0" in head and not is_utf16:
-        return []
-    text = head.decode("utf-16", errors="replace") if is_utf16 else head.decode("latin-1")
-    return text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
+    """Return the lines of `head_text`."""
+    return split_lines(text) if (text := head_text(head)) else []
 
 
 def span(values: Iterable[float], unit: str, factor: float = 1.0) -> str:

@@ -103,7 +103,7 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     SERIES_CSV: (),
     FREQUENCY_TABLE: (),
     OPENFAST_INPUT: (),
-    METOCEAN: (".csv", ".tsv", ".xlsx"),
+    METOCEAN: (".csv", ".tsv", ".xlsx", ".xlsm"),
 }
 """All formats in the order in which they are tried, with the
 suffixes for which a format is assumed when the content is of no known one.
@@ -243,7 +243,9 @@ def _assumed(file_format: Format) -> Format:
                 "because of its suffix"
             )
             hint = f"{error.hint.rstrip('.')}. {note}" if error.hint else note
-            raise FormatError(error.path, error.line, error.expected, error.found, hint) from None
+            raise FormatError(
+                error.path, error.line, error.expected, error.found, hint, sheet=error.sheet
+            ) from None
 
     return replace(file_format, read=read)
 

@@ -11,6 +11,7 @@ from functools import wraps
 from pathlib import Path, PureWindowsPath
 from typing import Any
 
+import charset_normalizer
 import numpy as np
 
 from fowtio.errors import FormatError
@@ -74,23 +75,38 @@ def once_per_file(read: Callable) -> Callable:
     return reader
 
 
+def decoded(data: bytes) -> str:
+    """Return the text of UTF-8, UTF-16 with its mark, or Windows-1252. Latin-1 takes the rest."""
+    # A sample of one character leaves the choice to the encodings' own rules, not to a guess at the
+    # language, which tables of numbers mislead.
+    matches = charset_normalizer.from_bytes(
+        data,
+        cp_isolation=["utf_8", "utf_16", "cp1252", "latin_1"],
+        steps=1,
+        chunk_size=1,
+        threshold=np.inf,
+        preemptive_behaviour=False,
+    )
+    return str(matches.best())
+
+
 def read_text(path: str | Path) -> str:
-    """Return the text of a file, decoded as UTF-8 (or UTF-16 with its mark), else as Latin-1.
+    """Return the text of a file.
 
     Raises
     ------
     FormatError
         The file is missing or binary.
     """
-    data = read_bytes(path)
-    if data[:2] in (b"\xff\xfe", b"\xfe\xff"):
-        return data.decode("utf-16", errors="replace")
-    if b"\0" in data:
+    text = decoded(read_bytes(path))
+    if "\0" in text:
         raise FormatError(path, expected="a text file", found="binary data")
-    try:
-        return data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        return data.decode("latin-1")
+    return text
+
+
+def split_lines(text: str) -> list[str]:
+    """Split a text at the line ends of any system, but not at form feeds."""
+    return text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
 
 
 def read_lines(path: str | Path) -> list[str]:
@@ -101,7 +117,7 @@ def read_lines(path: str | Path) -> list[str]:
     FormatError
         The file is missing, binary or empty.
     """
-    lines = read_text(path).replace("\r\n", "\n").replace("\r", "\n").split("\n")
+    lines = split_lines(read_text(path))
     if lines and not lines[-1]:
         lines.pop()
     if not any(line.strip() for line in lines):
@@ -192,7 +208,8 @@ def number(token: str) -> float:
         The token is no number, or its magnitude is not below `LARGEST`.
     """
     if not _PLAIN.fullmatch(token):
-        raise ValueError(f"{token!r} is not a finite number")
+        advice = "; write a decimal point, not a comma" if has_comma(token) else ""
+        raise ValueError(f"{token!r} is not a finite number{advice}")
     try:
         value = float(token)
     except ValueError:
@@ -202,6 +219,11 @@ def number(token: str) -> float:
     if not abs(value) < LARGEST:
         raise ValueError(f"{token!r} is not a number below {LARGEST:g}")
     return value
+
+
+def has_comma(token: str) -> bool:
+    """Return whether a token is a number but for a comma among its digits."""
+    return "," in token and bool(_PLAIN.fullmatch(token.replace(",", "")))
 
 
 def is_number(token: str) -> bool:

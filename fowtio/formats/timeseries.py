@@ -53,6 +53,8 @@ class TimeSeries:
     repeated : tuple of str
         Names that the file gives to different columns, such as those that OpenFAST has cut to ten
         characters. In `names`, these columns are numbered, as in "NAME:2".
+    reading : tuple of (str, str)
+        How a table was understood: its sheet, columns and rows.
     """
 
     time: np.ndarray
@@ -66,6 +68,7 @@ class TimeSeries:
     notes: tuple[str, ...] = ()
     invalid: tuple[str, ...] = ()
     repeated: tuple[str, ...] = ()
+    reading: tuple[tuple[str, str], ...] = ()
 
     __repr__ = brief_repr
 
@@ -299,6 +302,7 @@ def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
             f"{len(series.names)}: {names}" + (", ..." if len(series.names) > _LISTED else ""),
         ),
         ("description", series.description or "none"),
+        *(row for row in series.reading if row[0] != "columns"),  # these are the channels
     ]
 
 

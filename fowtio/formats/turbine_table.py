@@ -19,7 +19,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.bounded import parse_json
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.text import read_lines
 from model.conventions import PLATFORM_DOFS
 from model.turbine.linearisation.table import TurbineTable
@@ -119,9 +119,9 @@ def _row(
 
 def _recognises(path: Path, head: bytes) -> bool:
     return (
-        head.lstrip().startswith(b"{")
-        and b'"degrees_of_freedom"' in head
-        and b'"operating_points"' in head
+        head_text(head).lstrip().startswith("{")
+        and '"degrees_of_freedom"' in head_text(head)
+        and '"operating_points"' in head_text(head)
     )
 
 

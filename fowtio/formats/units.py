@@ -3,54 +3,70 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from math import radians, tau
 
 from model.catalogue import Location, definition
+from model.reuse import shared_results
 
-_HEADING = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
-_UNITS = {  # in lower case and without separators
-    "": ("", 1.0),
-    **dict.fromkeys(("s", "sec", "secs", "second", "seconds"), ("time", 1.0)),
-    "ms": ("time", 1e-3),
-    "min": ("time", 60.0),
-    "h": ("time", 3600.0),
-    **dict.fromkeys(("m", "metre", "metres", "meter", "meters"), ("length", 1.0)),
-    "cm": ("length", 1e-2),
-    "mm": ("length", 1e-3),
-    "ft": ("length", 0.3048),
-    "in": ("length", 0.0254),
-    **dict.fromkeys(("rad", "radians"), ("angle", 1.0)),
-    "mrad": ("angle", 1e-3),
-    **dict.fromkeys(("deg", "degs", "degree", "degrees"), ("angle", radians(1.0))),
-    "m/s": ("speed", 1.0),
-    "m/s2": ("acceleration", 1.0),
-    "cm/s2": ("acceleration", 1e-2),
-    "mm/s2": ("acceleration", 1e-3),
-    "g": ("acceleration", 9.80665),
-    "n": ("force", 1.0),
-    "kn": ("force", 1e3),
-    "mn": ("force", 1e6),
-    "kgf": ("force", 9.80665),
-    **dict.fromkeys(("tf", "te", "tonnes"), ("force", 9806.65)),
-    "lbf": ("force", 4.4482216),
-    "kip": ("force", 4448.2216),
-    "nm": ("moment", 1.0),
-    "nmm": ("moment", 1e-3),
-    "knm": ("moment", 1e3),
-    "mnm": ("moment", 1e6),
-    "rad/s": ("angular speed", 1.0),
-    "deg/s": ("angular speed", radians(1.0)),
-    "rpm": ("angular speed", radians(6.0)),
-    "w": ("power", 1.0),
-    "kw": ("power", 1e3),
-    "mw": ("power", 1e6),
-    "deg/s2": ("angular acceleration", radians(1.0)),
-    "deg/m/s": ("angle per speed", radians(1.0)),
-    "mpa": ("stress", 1e6),
-    "%": ("fraction", 0.01),
+KNOT = 1852 / 3600  # m/s
+UnitOf = Callable[[str], str | None]
+"""Returns the unit of the column with a name: empty if it has none, None for an unknown name."""
+
+_BRACKETS = re.compile(r"\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\]")
+_BEFORE_UNIT = re.compile(r" in |[ _,/]+")
+# The sizes of units by their spellings, in lower case and without separators. If a spelling has
+# two meanings, such as "kn", the first holds unless the dimension is known.
+_SIZES = {
+    "": {"": 1.0},
+    "time": {"s sec secs second seconds": 1.0, "ms": 1e-3, "min": 60.0, "h hr hrs hours": 3600.0},
+    "length": {
+        "m metre metres meter meters": 1.0,
+        "cm": 1e-2,
+        "mm": 1e-3,
+        "ft feet": 0.3048,
+        "in": 0.0254,
+    },
+    "angle": {
+        "rad radians": 1.0,
+        "mrad": 1e-3,
+        "deg degs degree degrees degt degreetrue degreestrue grad": radians(1.0),
+    },
+    "force": {
+        "n": 1.0,
+        "kn": 1e3,
+        "mn": 1e6,
+        "kgf": 9.80665,
+        "tf te tonnes": 9806.65,
+        "lbf": 4.4482216,
+        "kip": 4448.2216,
+    },
+    "speed": {
+        "m/s m/sec ms ms1 mps metersecond1": 1.0,
+        "cm/s cms cms1": 1e-2,
+        "km/h kmh kph": 1 / 3.6,
+        "kn kt kts knot knots": KNOT,
+        "mph": 0.44704,
+        "ft/s": 0.3048,
+    },
+    "acceleration": {"m/s2": 1.0, "cm/s2": 1e-2, "mm/s2": 1e-3, "g": 9.80665},
+    "moment": {"nm": 1.0, "nmm": 1e-3, "knm": 1e3, "mnm": 1e6},
+    "angular speed": {"rad/s": 1.0, "deg/s": radians(1.0), "rpm": radians(6.0)},
+    "power": {"w": 1.0, "kw": 1e3, "mw": 1e6},
+    "angular acceleration": {"deg/s2": radians(1.0)},
+    "angle per speed": {"deg/m/s": radians(1.0)},
+    "stress": {"mpa": 1e6},
+    "fraction": {"fraction 1": 1.0, "% percent pct": 0.01},
+    "frequency": {"hz 1/s": tau, "rad/s": 1.0},
+    "time in a year": {"h h/a h/yr h/year hr/yr hours/year": 1.0},
+    "corrosion": {"mm/year mm/yr mm/a": 1.0},
 }
-_FREQUENCIES = {"hz": tau, "1/s": tau, "rad/s": 1.0}
+_UNITS = [
+    (spelling, dimension, size)
+    for dimension, sizes in _SIZES.items()
+    for spellings, size in sizes.items()
+    for spelling in spellings.split(" ")
+]
 _FROUDE = {  # for the dimensions of records: exponents of the length scale and the density ratio
     "": (0, 0),
     "time": (0.5, 0),
@@ -90,9 +106,8 @@ def openfast_unit(channel: str, unit: str) -> tuple[str, float]:
 
 
 def from_si(unit: str) -> float:
-    """Return the factor from SI to a unit such as "deg" or "MN m"; raise KeyError if unknown."""
-    _, size = _UNITS[_plain(unit).lower()]
-    return 1 / size
+    """Return the factor from SI to a unit such as "deg" or "MN m"."""
+    return 1 / next(iter(_meanings(unit).values()))
 
 
 def converted_unit(unit: str, preferred: Mapping[str, str]) -> tuple[str, float]:
@@ -115,35 +130,59 @@ def channel_unit(unit: str) -> tuple[str, float] | None:
     tuple of str and float, or None
         Dimension (empty without a unit) and factor; None for an unknown unit.
     """
-    plain = _plain(unit)
-    conversion = _UNITS.get(plain.lower())
-    if conversion is None or conversion[0] not in _FROUDE:
-        return None
-    if plain.startswith(("mN", "mW")):
-        # The table ignores case and takes these prefixes for mega instead of milli.
-        dimension, _ = conversion
-        return dimension, 1e-3
-    return conversion
+    return next((meaning for meaning in _meanings(unit).items() if meaning[0] in _FROUDE), None)
 
 
 def frequency_unit(unit: str) -> float | None:
     """Return the factor from a unit of frequency to rad/s, None for any other unit."""
-    return _FREQUENCIES.get(_plain(unit).lower())
+    return _meanings(unit).get("frequency")
 
 
 def froude_factor(unit: str, scale: float, density_ratio: float = 1.0) -> float:
     """Return the factor from model scale to full scale for a quantity in a known unit."""
-    length, density = _FROUDE[_UNITS[_plain(unit).lower()][0]]
+    length, density = _FROUDE[next(iter(_meanings(unit)))]
     return scale**length * density_ratio**density
 
 
-def _plain(unit: str) -> str:
-    return re.sub(r"[\s·.*^()-]", "", re.sub("[°º]", "deg", unit.replace("²", "2")))
+def unit_factor(written: str, wanted: str) -> float | None:
+    """Return the factor from one unit to another, or None if they are not of one dimension."""
+    given, sizes = _meanings(written), _meanings(wanted)
+    return next((given[kind] / size for kind, size in sizes.items() if kind in given), None)
 
 
-def split_unit(heading: str) -> tuple[str, str]:
-    """Split `Surge (m)`, `Surge [m]` or `Surge_[m]` into name and unit; `T[1]` has no unit."""
-    match = _HEADING.fullmatch(heading.strip())
-    if match is None or (unit := match[2] or match[3] or "").isdigit():
-        return heading.strip(), ""
-    return match[1].rstrip("_"), unit.strip()
+def is_unit(text: str) -> bool:
+    """Return whether a text is a known unit."""
+    return any(_meanings(text))
+
+
+@shared_results(1024)
+def _meanings(unit: str) -> dict[str, float]:
+    """Return the size of a unit for each dimension that it may have."""
+    plain = re.sub(
+        r"[\s·.*^()_⁻\N{MINUS SIGN}-]", "", re.sub("[°º]", "deg", unit.replace("²", "2"))
+    )
+    plain = plain.replace("¹", "1")
+    # The table ignores case, and has these prefixes as mega.
+    milli = 1e-9 if plain.startswith(("mN", "mW")) else 1.0
+    return {kind: size * milli for spelling, kind, size in _UNITS if spelling == plain.lower()}
+
+
+def split_unit(heading: str, unit_of: UnitOf = lambda name: None) -> tuple[str, str]:
+    """Split a heading into name and unit.
+
+    Brackets at its end hold a unit, as in `Surge (m)`, but `T[1]` has none. If `unit_of` knows the
+    name, a unit of the right dimension may also stand without brackets or within the name:
+    `Hs in ft`, `wave_height_ft`, `wind (kn) at 100 m`.
+    """
+    heading = " ".join(heading.split())
+    splits = []
+    for match in _BRACKETS.finditer(heading):
+        name, unit = heading[: match.start()].rstrip(" _"), (match[1] or match[2] or "").strip()
+        if match.end() == len(heading) and not unit.isdigit():
+            return name, unit
+        splits.append((name + heading[match.end() :], unit))
+    splits += [(heading[: m.start()], heading[m.end() :]) for m in _BEFORE_UNIT.finditer(heading)]
+    for name, unit in splits:
+        if is_unit(unit) and not unit.isdigit() and unit_factor(unit, unit_of(name) or ""):
+            return name, unit
+    return heading, ""

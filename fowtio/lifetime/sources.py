@@ -9,23 +9,16 @@ from typing import Any
 
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
+from fowtio.formats.format import read_head
 from fowtio.formats.metocean.record import METOCEAN
-from fowtio.formats.text import read_bytes
 from fowtio.lifetime.design_cases import BinWidths, selected, site_load_cases
 from fowtio.lifetime.hindcast.record import Hindcast, read_hindcast
 from fowtio.study.building.source import source_of
-from fowtio.study.load_case_table import (
-    Conditions,
-    LoadCases,
-    column_name,
-    read_load_cases,
-    table_rows,
-)
+from fowtio.study.load_case_table import Conditions, LoadCases, case_columns, read_load_cases
 from fowtio.study.load_cases import TURBULENCE
 from fowtio.study.site import Site
 
 _OF_RECORDS = ("wind_height", "shear", "x_bearing")
-_HEAD = 1 << 16  # bytes in which the headings are sought
 
 
 def read_cases(
@@ -83,12 +76,8 @@ def read_cases(
 
 def is_record(path: Path) -> bool:
     """Return whether a file has times, and no column that only a table of load cases has."""
-    head = read_bytes(path)[:_HEAD]
-    if path.suffix.lower() in (".xlsx", ".xlsm"):
-        head = "\t".join(next((cells for _, cells in table_rows(path)), [])).encode()
-    headings = head.partition(b"\n")[0].decode(errors="ignore").replace(";", ",").replace("\t", ",")
-    case_columns = {"Hours", "Probability", "Safety"} & set(map(column_name, headings.split(",")))
-    return METOCEAN.recognises(path, head) and not case_columns
+    is_table = not case_columns(path).isdisjoint(("Hours", "Probability", "Safety"))
+    return not is_table and METOCEAN.recognises(path, read_head(path))
 
 
 def chosen_cases(

@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 
 from fowtio.formats.by_products import is_by_product
+from fowtio.formats.text import decoded
 
 _VALUE = re.compile(r"[-+]?[\d.]+([ed][-+]?\d+)?|true|false|default")
 _COMMENT = re.compile(r"\s-\s+[A-Za-z\d]|!|^#|^---|^===")
@@ -22,7 +23,7 @@ def deck_values(main: Path) -> list[str]:
     files = [main.resolve()]
     values: list[str] = []
     for file in files:  # the list grows by the files that each one names
-        content = file.read_text(encoding="latin-1")
+        content = decoded(file.read_bytes())
         values += text_values(content)
         for line in _without_comments(content):
             # Files are named in quotation marks, or included by a line "@name".

@@ -17,6 +17,7 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.modules import Modules
+from fowtio.formats.format import head_text, read_head
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.linearisation import (
     WIND_SPEED,
@@ -287,8 +288,7 @@ def _named_speed(file: Path) -> float | None:
 
 def _header_speed(file: Path) -> float | None:
     """Return the wind speed in a header; without one, zero if the rotor stands still."""
-    with file.open("rb") as stream:
-        head = stream.read(20_000).decode("latin-1")
+    head = head_text(read_head(file))[:20_000]
     if match := next((m for pattern in _WIND if (m := pattern.search(head))), None):
         return float(match[1])
     return (

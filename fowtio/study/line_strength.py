@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+import re
+from dataclasses import dataclass, replace
 from typing import Any
 
 from fowtio.errors import ModelError
@@ -12,6 +13,7 @@ from model.sizing.components import COMPONENTS
 
 MAX_LINE_DIAMETER = 1.0  # m; a larger value is in mm or cm and would give a false pass
 MAX_BREAKING_LOAD = 2e5  # kN; a larger value is in N
+_LINES = replace(WORDS, read=lambda written, folder: tuple(re.findall(r"[^\s,;]+", written)))
 _POSITIVE = number(above=0)
 
 
@@ -42,7 +44,7 @@ class LineSpecification:
         A value is not positive or not known, or half of a T-N curve is given.
     """
 
-    lines: tuple[str, ...] = entry("Lines", WORDS, "numbers of the lines in the mooring file")
+    lines: tuple[str, ...] = entry("Lines", _LINES, "numbers of the lines in the mooring file")
     component: str | None = entry("Component", choice(COMPONENTS), "kind of line", None)
     diameter: float | None = entry("Diameter", number("m", above=0), "nominal diameter", None)
     breaking_load: float | None = entry("MBL", number("kN", above=0), "breaking load", None)

@@ -1,4 +1,4 @@
-"""Load case tables and scatter matrices: comma-separated text or the first sheet of a workbook."""
+"""Tables of load cases and scatter matrices, in text files and workbooks."""
 
 from __future__ import annotations
 
@@ -12,18 +12,15 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import INFO, Alert, with_count
+from fowtio.alerts import INFO, WARNING, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.bounded import open_workbook, sheet_rows
-from fowtio.formats.csv_file import as_cell, from_cell
-from fowtio.formats.metocean.columns import (
-    QUANTITIES,
-    measurement_height,
-    quantities_of,
-    split_heading,
-)
-from fowtio.formats.text import is_number, number, read_lines
+from fowtio.formats.csv_file import as_cell
+from fowtio.formats.format import read_head
+from fowtio.formats.metocean.columns import measurement_height, plain_name, quantities_of
+from fowtio.formats.tables.layout import COMMENT
+from fowtio.formats.tables.table import Table, read_table
+from fowtio.formats.text import is_number, number
 from fowtio.study.load_cases import (
     LOAD_CASES,
     NOISE_BAND,
@@ -32,8 +29,11 @@ from fowtio.study.load_cases import (
     load_case_row,
     parse_load_cases,
 )
-from fowtio.study.scatter_matrix import Rows, WindClass, is_scatter_matrix, scatter_rows
-from fowtio.study.schemas.schema import REQUIRED, Schema, read_table
+from fowtio.study.scatter_matrix import AXIS, WindClass, is_scatter_matrix, scatter_columns
+from fowtio.study.schemas.kinds import TEXT
+from fowtio.study.schemas.kinds import number as number_kind
+from fowtio.study.schemas.schema import REQUIRED, Schema, Value
+from fowtio.study.schemas.table_file import NamedColumns, named_columns
 from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import peak_period_of
@@ -41,7 +41,11 @@ from model.environment.sea import peak_period_of
 LEAP_YEAR_HOURS = 8784
 MIN_COVERAGE = 0.8  # of a year; 4 to 25 m/s is 80 % of a Rayleigh wind with a mean of 7.5 m/s
 _UNLIKE_STUDY: dict[str, dict[str, Any]] = {
-    "Name": {"default": None, "help": "name; -: the line of the row"},
+    "Name": {
+        "default": None,
+        "help": "name; -: the line of the row",
+        "kind": replace(TEXT, options=("default", "none", "unknown")),
+    },
     "WindSpeed": {"default": REQUIRED},
 }
 _COLUMNS = (
@@ -54,9 +58,16 @@ LOAD_CASE_FILE = Schema(
         "": (replace(LOAD_CASES, name="load cases", columns=_COLUMNS, minimum=1), *NOISE_BAND)
     },
 )
-_DIGITS = 7  # significant ones in a written table
 
 _PROBABILITY, _TZ = "Probability", "Tz"
+_BY_NAME = {
+    column.name.lower(): column
+    for column in (
+        *_COLUMNS,
+        Value(_PROBABILITY, "", number_kind()),
+        Value(_TZ, "", number_kind("s")),
+    )
+}
 _OTHER_NAMES = {
     r"(load )?case( name)?": "Name",
     r"hours? ?(per|/) ?y(ea)?r": "Hours",
@@ -71,18 +82,6 @@ _OF_RECORDS = {  # directions are left out, because those of a record are compas
     "zero_crossing_period": _TZ,
     "current_speed": "Current",
 }
-_UNITS = {  # size of other units, by the unit of a column
-    "m/s": QUANTITIES["current_speed"].units,
-    "m": QUANTITIES["significant_height"].units,
-    "s": QUANTITIES["peak_period"].units,
-    "deg": {
-        u: x / QUANTITIES["wave_heading"].units["deg"]
-        for u, x in QUANTITIES["wave_heading"].units.items()
-    },
-    "h": dict.fromkeys(("hr", "hours", "h/yr", "h/year", "h/a"), 1.0),
-}
-_DECIMAL_COMMA = re.compile(r"^([-+]?\d+),(\d+ ?%?)$")
-_THOUSANDS = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 _RAREST_WIND = 1e-4  # probability of exceedance, about an hour in a year
 _ROUNDING = 0.02  # by which rounded probabilities may add up to more than 1
 
@@ -160,9 +159,10 @@ class Conditions:
 
 
 class LoadCases(tuple[LoadCase, ...]):
-    """The load cases of a file, with `alerts` that say how it was read."""
+    """The load cases of a file, with `alerts` and a `reading` that say how it was understood."""
 
     alerts: tuple[Alert, ...] = ()
+    reading: tuple[tuple[str, str], ...] = ()
 
 
 def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> LoadCases:
@@ -171,7 +171,7 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     Parameters
     ----------
     path : str or Path
-        Text with commas, semicolons or tabs between the columns (.csv), or a workbook (.xlsx).
+        Delimited text (.csv), or a workbook (.xlsx).
 
     Raises
     ------
@@ -187,33 +187,44 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     """
     path = Path(path)
     conditions = conditions or Conditions()
-    alerts = list[Alert]()
-    rows = table_rows(path)
-    if len(rows) < 2:
-        raise FormatError(path, expected="headings and a load case in each row below them")
-
-    _, headings = rows[0]
-    if is_scatter_matrix(headings):
-        rows, alerts = scatter_rows(path, rows, conditions.wind_classes())
-        has_wind = any(wind_speed for _, (_, wind_speed, *_) in rows[1:])
-        if conditions.wind_speed is None and not has_wind:
+    table = read_table(path, _unit_of, is_wanted=_is_wanted)
+    if is_scatter_matrix(table):
+        sheets = (read_table(path, _unit_of, sheet=t.sheet.name) for t in table.other_sheets)
+        columns, alerts = scatter_columns(table, sheets, conditions.wind_classes())
+        if conditions.wind_speed is None and not any(columns.cells["WindSpeed"]):
             alerts.append(_note("The scatter matrix has no wind, so the turbine is parked."))
             conditions = replace(conditions, wind_speed=0.0)
-    elif conditions.weibull:
-        alerts.append(_note(f"The wind distribution has no effect on the table {path.name}."))
+    else:
+        columns, alerts = _table_columns(table), []
+        if conditions.weibull:
+            alerts.append(_note(f"The wind distribution has no effect on the table {path.name}."))
+    reading = columns.table.describe(columns.meanings)
+    alerts += [_note(f"{path.name}: {text}.", WARNING) for text in columns.table.omissions()]
+    alerts += [_note(f"{path.name}: {text}.") for text in columns.notes()]
 
     # Convert the columns to those of a study file, and read them in the same way.
-    table = _Columns(path, rows)
-    alerts += [*table.derive(), *table.complete(conditions)]
-    contents = read_table(LOAD_CASE_FILE, path, table.rows())
+    completion = _Completion(columns)
+    alerts += [*completion.derive(), *completion.complete(conditions)]
+    contents = columns.contents(LOAD_CASE_FILE)
     cases = LoadCases(parse_load_cases(contents))
     hours = sum(case.hours for case in cases)
     if hours > LEAP_YEAR_HOURS:
         text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
         contents.problem("cases", f"{text}. Divide the hours of a lifetime by its years")
     contents.raise_problems()
-    cases.alerts = tuple(alerts)
+    cases.alerts, cases.reading = tuple(alerts), tuple(reading)
     return cases
+
+
+def case_columns(path: Path) -> set[str]:
+    """Return the columns of a table of load cases that a file has; "Hours" for a scatter matrix."""
+    try:
+        table = read_table(path, _unit_of, head=read_head(path), is_wanted=_is_wanted)
+    except FormatError:
+        return set()
+    if is_scatter_matrix(table) and table.layout.known:
+        return {"Hours"}
+    return {column.name for column in map(_column, table.names) if column}
 
 
 def load_cases_text(cases: Sequence[LoadCase]) -> str:
@@ -230,91 +241,70 @@ def load_cases_text(cases: Sequence[LoadCase]) -> str:
         column for column in _COLUMNS if any(row.get(column.key) is not None for row in rows)
     ]
     columns.sort(key=lambda column: column.name not in ("Name", "DLC"))  # these two come first
-    lines = [[f"{c.name} [{c.kind.unit}]" if c.kind.unit else c.name for c in columns]]
+    text = io.StringIO()
+    headings = [f"{c.name} [{c.kind.unit}]" if c.kind.unit else c.name for c in columns]
+    csv.writer(text, lineterminator="\n").writerow(headings)
     for row in rows:
         cells = ("" if row.get(c.key) is None else c.kind.write(row[c.key]) for c in columns)
-        lines.append([f"{number(cell):.{_DIGITS}g}" if is_number(cell) else cell for cell in cells])
-    text = io.StringIO()
-    csv.writer(text, lineterminator="\n").writerows(map(as_cell, line) for line in lines)
+        quoting: Any = csv.QUOTE_ALL if str(row["name"]).startswith(COMMENT) else csv.QUOTE_MINIMAL
+        csv.writer(text, lineterminator="\n", quoting=quoting).writerow(map(as_cell, cells))
     return text.getvalue()
 
 
-def _note(text: str) -> Alert:
-    return Alert(severity=INFO, code="load_table", message=text)
+def _note(text: str, severity: str = INFO) -> Alert:
+    return Alert(severity=severity, code="load_table", message=text)
 
 
-def column_name(heading: str) -> str | None:
-    """Return the standard name of the column with a heading, or None if it is unknown.
-
-    The heading may be that name itself, a synonym, or the name of a quantity in metocean records.
-    """
-    name, _ = split_heading(heading)
-    known = {column.name.lower(): column.name for column in _COLUMNS}
-    names = [known.get(name.replace(" ", ""))]
-    names += [column for form, column in _OTHER_NAMES.items() if re.fullmatch(form, name)]
-    names += [_OF_RECORDS.get(quantity) for quantity in quantities_of(heading)]
-    return next(filter(None, names), None)
+def _column(name: str) -> Value | None:
+    """Return the column that has a name, or a synonym such as those of metocean records."""
+    plain = plain_name(name)
+    names = [plain.replace(" ", "")]
+    names += [column for form, column in _OTHER_NAMES.items() if re.fullmatch(form, plain)]
+    names += [_OF_RECORDS.get(quantity, "") for quantity in quantities_of(name)]
+    return next((_BY_NAME[name.lower()] for name in names if name.lower() in _BY_NAME), None)
 
 
-class _Columns:
-    """The cells of a table by column, brought to the names and units of a study file.
+def _unit_of(name: str) -> str | None:
+    """Return the unit of a column, or none for the corner of a scatter matrix."""
+    if column := _column(name):
+        return column.kind.unit or ("%" if column.name in ("Turbulence", _PROBABILITY) else "")
+    return "" if AXIS.match(name) else None
 
-    Whatever cannot be converted stays as it is, so that `read_table` reports it with the rest.
-    """
 
-    def __init__(self, path: Path, rows: Rows) -> None:
-        """Sort the cells of `rows`, each a line number with its cells, by their headings."""
-        (self.heading_line, headings), *body = rows
-        self.path = path
-        self.lines = [line for line, _ in body]
-        self.cells: dict[str, list[str]] = {}
-        self.units: dict[str, str] = {}
+def _is_wanted(table: Table) -> bool:
+    return table.layout.known > 1 or (table.layout.known > 0 and is_scatter_matrix(table))
 
-        # A unit stands in its heading, or in a second row that has nothing but brackets.
-        units = [split_heading(heading)[1] for heading in headings]
-        if len(body) > 1 and all(re.fullmatch(r"([\[(].*[\])])?", cell) for cell in body[0][1]):
-            _, unit_row = body.pop(0)
-            self.lines = self.lines[1:]
-            below = [cell[1:-1].lower() for cell in unit_row] + [""] * len(units)
-            units = [unit or unit_below for unit, unit_below in zip(units, below, strict=False)]
 
-        for k, (heading, unit) in enumerate(zip(headings, units, strict=True)):
-            cells = [row[k].strip() if k < len(row) else "" for _, row in body]
-            name = column_name(heading)
-            if name == "WindSpeed" and measurement_height(heading):
-                raise self._error("the wind speed at hub height, as WindSpeed", heading)
-            if name in self.cells:
-                raise self._error(f"one column of {name}", ", ".join(headings))
-            if name:
-                self.cells[name], self.units[name] = self._converted(name, unit, cells)
-            elif heading or any(cells):
-                self.cells[heading] = cells
+def _table_columns(table: Table) -> NamedColumns:
+    """Return the cells of a table of load cases, with the turbulence in per cent."""
+    if not table.lines:
+        raise table.error(None, "headings and a load case in each row below them", "no rows")
+    columns = named_columns(table, _column, _COLUMNS)
+    for k, name in columns.meanings.items():
+        if name == "WindSpeed" and measurement_height(table.headings[k]):
+            raise table.error(None, "the wind speed at hub height, as WindSpeed", table.headings[k])
+    if cells := columns.cells.get("Turbulence"):
+        # Intensities that are all below 1 are fractions.
+        largest = max((number(cell) for cell in cells if is_number(cell)), default=0.0)
+        if columns.units["Turbulence"] in ("fraction", "-"):
+            columns.units["Turbulence"] = "fraction" if largest < 1 else ""
+        columns.convert("Turbulence", "%")
+        columns.units["Turbulence"] = columns.units["Turbulence"].removeprefix("%")
+        columns.cells["Turbulence"] = [cell.rstrip(" %") for cell in columns.cells["Turbulence"]]
+    return columns
 
-    @staticmethod
-    def _converted(name: str, unit: str, cells: list[str]) -> tuple[list[str], str]:
-        """Return the cells of the column `name`, converted from the `unit` of their heading.
 
-        The second result is empty after a conversion, and otherwise the `unit`, to be checked
-        later.
-        """
-        column_unit = next((c.kind.unit for c in _COLUMNS if c.name == name), "")
-        factor = _UNITS.get("s" if name == _TZ else column_unit, {}).get(unit)
-        if name == "Turbulence" and unit in ("fraction", "-"):
-            # Intensities that are all below 1 are fractions, whereas the column is in per cent.
-            values = [number(cell) for cell in cells if is_number(cell)]
-            factor = 100.0 if max(values, default=0.0) < 1 else None
-        if factor is not None:
-            unit = ""
-            cells = [repr(number(cell) * factor) if is_number(cell) else cell for cell in cells]
-        if name == "Turbulence":
-            cells = [cell.removesuffix("%").strip() for cell in cells]
-        return cells, unit
+class _Completion:
+    """Derives the columns of a study file that a table lacks."""
+
+    def __init__(self, columns: NamedColumns) -> None:
+        self.table, self.lines = columns.table, columns.lines
+        self.cells, self.units = columns.cells, columns.units
 
     def _error(
         self, expected: str, actual: str, hint: str = "", row: int | None = None
     ) -> FormatError:
-        line = self.heading_line if row is None else self.lines[row]
-        return FormatError(self.path, line, expected=expected, found=actual, hint=hint)
+        return self.table.error(None if row is None else self.lines[row], expected, actual, hint)
 
     def _numbers(self, name: str, cells: list[str]) -> list[float]:
         for k, cell in enumerate(cells):
@@ -405,78 +395,3 @@ class _Columns:
         for k in empty:
             cells[k] = values[k]
         return len(empty)
-
-    def rows(self) -> Rows:
-        """Return line and cells of the headings and of every row."""
-        headings = [f"{n} [{self.units[n]}]" if self.units.get(n) else n for n in self.cells]
-        body = zip(self.lines, map(list, zip(*self.cells.values(), strict=True)), strict=True)
-        return [(self.heading_line, headings), *body]
-
-
-def table_rows(path: Path) -> list[tuple[int, list[str]]]:
-    """Return the line number and the cells of each row of a .csv or .xlsx file, headings first.
-
-    Titles above the headings, which fill only their first cell, are skipped. A row with more values
-    than there are headings raises FormatError.
-    """
-    rows = _workbook(path) if path.suffix.lower() in (".xlsx", ".xlsm") else _text(path)
-    start = next((k for k, (_, cells) in enumerate(rows) if any(cells[1:])), 0)
-    if not any(column_name(cells[0]) for _, cells in rows[:start]):
-        rows = rows[start:]  # the rows above are titles, and not a table of a single column
-    match rows:
-        case [(_, above), (line, [corner, *classes]), *entries] if sum(map(bool, above)) == 1:
-            # A scatter matrix may name the quantity of its columns alone in a row above them, such
-            # as "Tp". Drop that row, and join the name to the top left cell, as in "Hs / Tp".
-            rows = [(line, [" / ".join([corner, *filter(None, above)]), *classes]), *entries]
-
-    for at, cells in rows[1:]:
-        _, headings = rows[0]
-        count = len(headings)
-        if any(cells[count:]):
-            raise FormatError(path, at, expected=f"{count} columns", found=", ".join(cells))
-    return rows
-
-
-def _text(path: Path) -> list[tuple[int, list[str]]]:
-    """Return the line number and the cells of each row of a text table, without # comments.
-
-    The first line with a tab, semicolon or comma decides the separator. With semicolons, a comma is
-    the decimal sign.
-    """
-    lines = read_lines(path)
-    heading = next((x for x in lines if not x.startswith("#") and re.search("[\t;,]", x)), "")
-    separator = next((s for s in "\t;," if s in heading), ",")
-    rows = []
-    for line, text in enumerate(lines, start=1):
-        cells = [
-            from_cell(cell.strip()) for cell in next(csv.reader([text], delimiter=separator), [])
-        ]
-        if any(cells) and not text.startswith("#"):
-            rows.append((line, cells))
-    return _decimal_points(path, rows) if separator == ";" else rows
-
-
-def _decimal_points(path: Path, rows: Rows) -> Rows:
-    """Replace decimal commas by points; raise FormatError if they are mixed with "1.000"."""
-    if any(_DECIMAL_COMMA.match(cell) for _, cells in rows for cell in cells):
-        for line, cells in rows:
-            for cell in filter(_THOUSANDS.fullmatch, cells):
-                expected = "decimal commas throughout, and no separator of thousands"
-                raise FormatError(path, line, expected=expected, found=cell)
-    return [(line, [_DECIMAL_COMMA.sub(r"\1.\2", c) for c in cells]) for line, cells in rows]
-
-
-def _workbook(path: Path) -> list[tuple[int, list[str]]]:
-    """Row number and cells of every row of the first sheet that has any."""
-    with open_workbook(path) as book:
-        rows = [list(map(_cell_text, row)) for row in sheet_rows(path, book.worksheets[0])]
-    width = max(map(len, rows), default=0)
-    numbered = enumerate(rows, start=1)
-    return [(line, cells + [""] * (width - len(cells))) for line, cells in numbered if any(cells)]
-
-
-def _cell_text(cell: Any) -> str:
-    """Return a cell as text; Excel stores 14 % as 0.14 with a per cent format."""
-    if isinstance(cell.value, int | float) and "%" in re.sub(r'".*?"|\\.', "", cell.number_format):
-        return f"{100 * cell.value:.15g}%"
-    return "" if cell.value is None else str(cell.value)

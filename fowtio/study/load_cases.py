@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
@@ -12,7 +13,9 @@ import numpy as np
 from fowtio.analysis.load_case import EXTREME, LoadCase, Shutdown
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck_sea
-from fowtio.formats.text import number as read_number
+from fowtio.formats.series.columns import columns_of
+from fowtio.formats.tables.sheets import Sheet
+from fowtio.formats.tables.table import table_of
 from fowtio.formats.text import read_lines
 from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
 from fowtio.study.schemas.schema import Contents, TableSchema, Value
@@ -24,6 +27,8 @@ TURBULENCE_CLASSES = ("A+", "A", "B", "C")
 FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation
 FROM_DECK = "deck"  # as a spectrum: the sea of the deck with all its options
 STILL = "still"  # as a current: none, whatever the deck has
+# An apostrophe before such a name keeps it from adding a sea, or from being no name.
+_SPECIAL_NAME = re.compile(r"'*(\+|-?\Z)")
 MAX_TIDE = 20.0  # m; twice the highest on Earth, so a larger water level is a depth
 
 
@@ -38,51 +43,22 @@ def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
         expected=f"a class ({', '.join(classes)}) or an intensity in per cent",
         read=read,
         write=lambda value: value if isinstance(value, str) else intensity.write(value),
+        options=tuple(map(str.lower, classes)),
     )
 
 
-def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
-    """Return the `count` columns of numbers in a text file.
-
-    Parameters
-    ----------
-    path : Path
-        File with blanks, commas or semicolons between the numbers; comments begin with # or !,
-        and headings are allowed above the numbers.
-    expected : str
-        What a line holds, for messages.
-
-    Returns
-    -------
-    (count, rows) array
-
-    Raises
-    ------
-    FormatError
-        A line does not hold `count` numbers.
-    """
-    rows: list[list[float]] = []
-    for line, text in enumerate(read_lines(path), start=1):
-        parts = text.split("#")[0].split("!")[0].replace(",", " ").replace(";", " ").split()
-        if not parts or (not rows and parts[0][0] not in "0123456789.+-"):
-            continue  # an empty line, or a heading
-        try:
-            rows.append([read_number(part) for part in parts])
-        except ValueError:
-            rows.append([])  # fails the check below
-        if len(rows[-1]) != count:
-            raise FormatError(path, line, expected=expected, found=text.strip())
-    return np.array(rows).reshape(-1, count).T
-
-
 def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
-    """Frequencies [rad/s] and spectrum [m²/(rad/s)] of a file.
+    """Frequencies [rad/s] and spectrum [m²/(rad/s)] of a file, whose lines may end in comments.
 
     It is in Hz and m²/Hz, unless its heading or a comment has the unit rad/s and not Hz.
     """
-    expected = "two numbers, frequency in Hz and spectrum in m2/Hz"
-    frequency, density = read_columns(path, expected, 2)
-    text = " ".join(read_lines(path)).lower()
+    lines = read_lines(path)
+    table = table_of(Sheet(path=path, lines=[re.split("[#!]", line)[0] for line in lines]))
+    values = columns_of(table).values if table else np.zeros(0)
+    if values.shape[1:] != (2,) or np.isnan(values).any():
+        raise FormatError(path, expected="two numbers, frequency in Hz and spectrum in m2/Hz")
+    frequency, density = values[:, 0], values[:, 1]
+    text = " ".join(lines).lower()
     factor = 1.0 if "rad/s" in text and "hz" not in text else 2 * np.pi
     return {"omega": factor * frequency, "spectrum": density / factor}
 
@@ -325,7 +301,7 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
     """
     sea = case.sea
     row: dict[str, Any] = {
-        "name": case.name,
+        "name": "'" * bool(_SPECIAL_NAME.match(case.name)) + case.name,
         "wind_speed": case.wind_speed,
         "turbulence": case.turbulence,
         "spectrum": sea.kind,
@@ -518,7 +494,10 @@ def _merged_by_name(contents: Contents, rows: Sequence[LoadCase]) -> tuple[LoadC
     cases: dict[str, LoadCase] = {}
     for row in rows:
         is_continuation = row.name.startswith("+") and row.name[1:] in cases
-        first = cases.setdefault(row.name[1:] if is_continuation else row.name, row)
+        is_guarded = row.name.startswith("'") and _SPECIAL_NAME.match(row.name)
+        if is_continuation or is_guarded:
+            row = replace(row, name=row.name[1:])
+        first = cases.setdefault(row.name, row)
         _check_same_case(contents, first, row)
         if first is not row:
             lines = first.repeated_lines + (() if is_continuation else (row.line,))

@@ -4,148 +4,345 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from itertools import zip_longest
-from pathlib import Path
+from typing import NamedTuple
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.errors import FormatError
-from fowtio.formats.metocean.columns import QUANTITIES
+from fowtio.formats.tables.cells import MISSING, REMARKS, TOTAL, is_value
+from fowtio.formats.tables.table import Table
 from fowtio.formats.text import is_number, number
+from fowtio.formats.units import unit_factor
+from fowtio.study.schemas.table_file import NamedColumns
 from model.conventions import HOURS_PER_YEAR
-
-Rows = list[tuple[int, list[str]]]
-"""Line and cells of the rows of a table, the headings first."""
 
 WindClass = tuple[float, float, float]
 """Wind speed [m/s] of a class, and the probabilities of less wind than its two ends."""
 
 _DECIMAL = r"\d+(?:[.,]\d+)?"
-_CLASS = re.compile(rf"({_DECIMAL})(?:\s*(?:-|–|to)\s*({_DECIMAL}))?")
-_AXIS = re.compile(r"(?<![a-z])(hs|hm0|tp|tz|tm02)(?![a-z])\s*([\[(][a-z]+[\])])?", re.IGNORECASE)
-_WIND = re.compile(
-    rf"\b(?:wind ?speed|[uv](?:hub)?)\s*[=:]?\s*({_CLASS.pattern})\s*(.*)", re.IGNORECASE
+_RANGE = rf"({_DECIMAL})(?:\s*(?:-|–|to)\s*({_DECIMAL}))?"
+_CLASS = re.compile(rf"([<>≤≥]?)=? ?{_RANGE} ?(\+?)(?: ?[ms])?")
+AXIS = re.compile(
+    r"(?<![a-z])(hs|hm0|tp|tz|tm02)(?![a-z])"
+    r"(?: ?[\[(]([a-z]+)[\])]|[ _,/]+(?:in )?([cm]?m|ft|feet|s|sec)(?![a-z]))?",
+    re.IGNORECASE,
 )
+_WIND = re.compile(rf"\b(?:wind ?speed|[uv](?:hub)?)\s*([=:]?)\s*({_RANGE})\s*(.*)", re.IGNORECASE)
+_EXPECTED_CORNER = "the quantities of the rows and columns of a scatter matrix, such as Hs / Tp"
 _PAIRING = (
     "Wind and waves are paired by equal probability of exceedance: the highest seas of the scatter"
     " matrix occur in the strongest wind of the Weibull distribution. Both distributions are kept."
 )
-_TOTALS = ("sum", "total", "all", "σ")
 
 
-def is_scatter_matrix(headings: list[str]) -> bool:
-    """Return whether the headings of a table are classes of a wave height or period."""
-    return len(headings) > 1 and bool(_CLASS.fullmatch(headings[1]))
+class _Entry(NamedTuple):
+    """A cell above zero, with the middles of its classes. Without a wind speed, that is empty."""
+
+    line: int
+    wind: str
+    height: str
+    period: str
+    occurrence: float
 
 
-def scatter_rows(
-    path: Path, rows: Rows, winds: Sequence[WindClass] = ()
-) -> tuple[Rows, list[Alert]]:
+@dataclass
+class _Matrix:
+    """The cells of one scatter matrix.
+
+    Attributes
+    ----------
+    start : int
+        Index of the first column of entries.
+    titles : list of str
+        The texts above it.
+    rows : list of (int, list of str)
+        Line and cells of each row, beginning with the classes of the columns.
+    """
+
+    table: Table
+    start: int
+    titles: list[str]
+    rows: list[tuple[int, list[str]]] = field(default_factory=list)
+
+    @property
+    def corner(self) -> str:
+        """The text to the left of the classes of the columns."""
+        return " ".join(filter(None, self.rows[0][1][: self.start]))
+
+    def error(
+        self, expected: str, found: str, hint: str = "", line: int | None = None
+    ) -> FormatError:
+        return self.table.error(line or self.rows[0][0], expected, found, hint)
+
+    def axes(self) -> dict[str, str]:
+        """Return the units by the quantities of rows and columns, in this order.
+
+        Either may stand beside its classes, instead of in the corner.
+        """
+        left = " ".join(cell for _, cells in self.rows[1:] for cell in cells[: self.start - 1])
+        above = [title for title in self.titles[-1:] if len(_axes(title)) == 1]
+        axes: dict[str, str] = {}
+        for name, unit in (axis for text in (left, self.corner, *above) for axis in _axes(text)):
+            axes[name] = axes.get(name) or unit
+        if sorted(name[0] for name in axes) != ["H", "T"]:
+            raise self.error(_EXPECTED_CORNER, self.corner or "an empty corner")
+        return axes
+
+    def wind_speed(self) -> str:
+        """Return the wind speed [m/s] of the corner, a title or the name of the sheet, if any."""
+        matches = [_WIND.search(AXIS.sub("", self.corner))]
+        # A title may be about something else, as "V2" is.
+        titles = (_WIND.match(title) for title in (*self.titles[::-1], self.table.sheet.name))
+        matches += [
+            m for m in titles if m and (unit_factor(m[5].strip("[]"), "m/s") if m[5] else m[1])
+        ]
+        if not (match := next(filter(None, matches), None)):
+            return ""
+        if not (factor := unit_factor(match[5].strip("[]()\\/,;: ") or "m/s", "m/s")):
+            raise self.error("the wind speed at hub height, such as U=12 or U=11-13 m/s", match[0])
+        return f"{_mean(match[3], match[4]) * factor:g}"
+
+    def middles(self, cells: Sequence[tuple[int, str]]) -> list[str]:
+        """Return the middle of each class, given with its line; empty for a sum or an empty cell.
+
+        An open class at either end is as wide as its neighbour, but does not reach below zero.
+        """
+        classes = {
+            k: _CLASS.fullmatch(c)
+            for k, (_, c) in enumerate(cells)
+            if c and not (TOTAL.fullmatch(c) or REMARKS.fullmatch(c))
+        }
+        closed = [_mean(m[2], m[3]) for m in classes.values() if m and not m[1] + m[4]]
+        middles = [""] * len(cells)
+        for k, match in classes.items():
+            line, cell = cells[k]
+            if not match or not closed:
+                raise self.error("a class such as 1.5 or 1-2", cell, line=line)
+            middle = end = _mean(match[2], match[3])
+            if sign := match[1] or match[4]:
+                is_lowest = sign in "<≤"
+                neighbour = min(closed) if is_lowest else max(closed)
+                if (neighbour <= end) if is_lowest else (neighbour >= end):
+                    hint = "Write the classes as ranges, such as 5-7 and >7"
+                    raise self.error("an open class beyond the others", cell, hint, line)
+                middle = max(2 * end - neighbour, end / 2)
+            middles[k] = f"{middle:g}"
+        return middles
+
+    def entries(self) -> Iterator[_Entry]:
+        """Yield the cells above zero."""
+        (top, headings), *body = ((line, cells[self.start - 1 :]) for line, cells in self.rows)
+        columns = self.middles([(top, cell) for cell in headings[1:]])
+        rows = self.middles([(line, cells[0]) for line, cells in body])
+        places, texts = [], []
+        for (line, cells), row in zip(body, rows, strict=True):
+            for heading, column, cell in zip_longest(
+                headings[1:], columns, cells[1:], fillvalue=""
+            ):
+                if row and (column or not heading) and cell.lower() not in MISSING:
+                    places.append((line, row, column))
+                    texts.append(cell)
+        # The classes help to tell the decimal sign.
+        classes = [*headings[1:], *(cells[0] for _, cells in body)]
+        lines = [line for line, _, _ in places] + [top] * len(classes)
+        (decimals,) = self.table.decimals([texts + list(filter(_CLASS.fullmatch, classes))], lines)
+
+        wind, rows_are_heights = self.wind_speed(), next(iter(self.axes())).startswith("H")
+        for (line, row, column), cell in zip(places, decimals, strict=False):
+            if not is_number(text := cell.rstrip(" %")) or number(text) < 0:
+                raise self.error("an entry of 0 or more", cell, line=line)
+            if number(text) and not column:
+                raise self.error("a class or Sum above it", cell, line=line)
+            if number(text):
+                height, period = (row, column) if rows_are_heights else (column, row)
+                yield _Entry(line, wind, height, period, number(text))
+
+
+def _axes(text: str) -> list[tuple[str, str]]:
+    """Return the wave heights and periods that a text names, with their units."""
+    return [(name.capitalize(), unit or bare) for name, unit, bare in AXIS.findall(text)]
+
+
+def _mean(low: str, high: str | None) -> float:
+    return (float(low.replace(",", ".")) + float((high or low).replace(",", "."))) / 2
+
+
+def _matrices(table: Table) -> list[_Matrix]:
+    """Return the scatter matrices that follow one another in a sheet."""
+    lines = (k for k, text in enumerate(table.sheet.lines, start=1) if not text.startswith("#"))
+    matrices: list[_Matrix] = []
+    titles: list[str] = []
+    for line, cells in ((line, cells) for line in lines if any(cells := table.row(line))):
+        text = " ".join(filter(None, cells))
+        start = next((k for k, cell in enumerate(cells) if _CLASS.fullmatch(cell)), 0)
+        label = "".join(cells[matrices[-1].start - 1 :][:1]) if matrices else ""
+        has_axis = AXIS.search(" ".join(cells[:start])) or [len(_axes(t)) for t in titles[-1:]] == [
+            1
+        ]
+        if _CLASS.fullmatch(label) or TOTAL.fullmatch(label):
+            matrices[-1].rows.append((line, cells))
+        elif start and has_axis:
+            matrices.append(_Matrix(table, start, titles, [(line, cells)]))
+            titles = []
+        elif matrices and any(map(is_value, cells)) and not _WIND.match(text):
+            raise table.error(line, "a class such as 1.5 or 1-2", label or "none")
+        else:
+            titles += [text, *filter(None, cells)]
+    return matrices
+
+
+def is_scatter_matrix(table: Table) -> bool:
+    """Return whether a table has classes of a wave height or period, in place of headings."""
+    is_class = [bool(_CLASS.fullmatch(heading)) for heading in table.headings]
+    has_axis = any(map(AXIS.search, table.headings))
+    is_label = sum(map(bool, table.headings)) == 1
+    return not any(table.headings) or (has_axis and (any(is_class) or is_label))
+
+
+def scatter_columns(
+    table: Table, other_sheets: Iterable[Table], winds: Sequence[WindClass] = ()
+) -> tuple[NamedColumns, list[Alert]]:
     """Convert scatter matrices to a table with a load case for each non-zero cell, with alerts.
 
     The corner of a matrix names the quantity of its rows, that of its columns, and optionally a
-    wind speed, as in "Hs / Tp U=12". Several matrices follow one another. A matrix without a wind
-    speed is divided among the classes of `winds`, if there are any.
+    wind speed, as in "Hs / Tp U=12". Matrices for several wind speeds follow one another, also on
+    `other_sheets`. A matrix without a wind speed is divided among the classes of `winds`, if any.
 
     Raises
     ------
     FormatError
         A corner, a class or an entry cannot be read, an entry has no class, or all are zero.
     """
-    heading_line, (corner, *_) = rows[0]
-    axes = _axes(path, heading_line, corner)
-    # An entry has its line, its classes (wind speed, row, column), and its value.
-    entries = list(_entries(path, rows, axes))
-    total = sum(occurrence for _, _, occurrence in entries)
-    if not total:
-        raise FormatError(path, heading_line, expected="a scatter matrix with entries above zero")
-    note = f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
-    alerts = [Alert(severity=INFO, code="load_table", message=note), *_conditional_alerts(entries)]
-    alerts += _ambiguity_alerts(rows, entries)
+    if not (matrices := _matrices(table)):
+        raise table.error(1, _EXPECTED_CORNER, table.sheet.lines[0])
+    joined = []
+    for other in filter(is_scatter_matrix, other_sheets if matrices[0].wind_speed() else ()):
+        speeds = {matrix.wind_speed() for matrix in matrices} | {""}
+        if (further := _matrices(other)) and all(m.wind_speed() not in speeds for m in further):
+            matrices += further
+            joined.append(other.sheet.name)
 
+    axes = matrices[0].axes()
+    found: dict[tuple[str, ...], _Entry] = {}
+    for matrix in matrices:
+        if matrix.axes() != axes:
+            raise matrix.error(
+                " / ".join(axes) + " in the units of the first matrix", matrix.corner
+            )
+        for entry in matrix.entries():
+            if (first := found.setdefault(entry[1:4], entry)) is not entry:
+                repeated = f"{_name(entry, axes)}, as in line {first.line}"
+                raise matrix.error(
+                    "each class once", repeated, "Add up the entries of equal classes", entry.line
+                )
+    entries = list(found.values())
+    if not (total := sum(entry.occurrence for entry in entries)):
+        raise matrices[0].error("a scatter matrix with entries above zero", "none")
+    alerts = [
+        _note(
+            f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
+        )
+    ]
+    alerts += [*_conditional_alerts(entries), *_ambiguity_alerts(matrices, entries)]
+    if joined:
+        alerts.append(_note(f"The matrices of these sheets are read too: {', '.join(joined)}."))
     if winds:
-        if any(wind for _, (wind, _, _), _ in entries):
-            raise FormatError(path, heading_line, expected="a matrix without wind beside --weibull")
-        rows_are_heights = axes[0].startswith(("H", "h"))
-        height_index = 1 if rows_are_heights else 2
-        entries = list(_with_wind(entries, height_index, winds))
-        alerts.append(Alert(severity=INFO, code="load_table", message=_PAIRING))
+        if any(entry.wind for entry in entries):
+            raise matrices[0].error("a matrix without wind beside --weibull", matrices[0].corner)
+        entries = list(_with_wind(entries, winds))
+        alerts.append(_note(_PAIRING))
 
-    table = [(heading_line, ["Name", "WindSpeed", *axes, "Hours"])]
-    line_of_name: dict[str, int] = {}
-    for line, cells, occurrence in entries:
-        labels = ("U", *(axis.split()[0] for axis in axes))
-        name = "_".join(label + cell for label, cell in zip(labels, cells, strict=True) if cell)
-        if first := line_of_name.get(name):
-            repeated = f"{name}, as in line {first}"
-            hint = "Add up the entries of equal classes"
-            raise FormatError(path, line, expected="each class once", found=repeated, hint=hint)
-        line_of_name[name] = line
-        table.append((line, [name, *cells, repr(HOURS_PER_YEAR * occurrence / total)]))
-    return table, alerts
+    height, period = sorted(axes)
+    units = {"Hs": axes[height], "Tp" if period == "Tp" else "Tz": axes[period]}
+    cells = {
+        "Name": [_name(entry, axes) for entry in entries],
+        "WindSpeed": [entry.wind for entry in entries],
+        **dict(zip(units, ([e.height for e in entries], [e.period for e in entries]), strict=True)),
+        "Hours": [repr(HOURS_PER_YEAR * entry.occurrence / total) for entry in entries],
+    }
+    own = [matrix for matrix in matrices if matrix.table is table]
+    used = replace(
+        table,
+        layout=table.layout._replace(
+            heading=own[0].rows[0][0] - 1, rows=range(own[-1].rows[-1][0], len(table.sheet.lines))
+        ),
+        names=tuple(axes),
+        units=tuple(axes.values()),
+        lines=[line for matrix in own for line, _ in matrix.rows[1:]],
+        other_sheets=tuple(t for t in table.other_sheets if t.sheet.name not in joined),
+    )
+    meanings = {0: "the rows of a scatter matrix", 1: "its columns"}
+    columns = NamedColumns(
+        table=used, lines=[e.line for e in entries], cells=cells, units=units, meanings=meanings
+    )
+    for name, unit in zip(units, "ms", strict=True):
+        columns.convert(name, unit)
+    return columns, alerts
 
 
-def _with_wind(
-    entries: list[tuple[int, list[str], float]], height_index: int, winds: Sequence[WindClass]
-) -> Iterator[tuple[int, list[str], float]]:
+def _name(entry: _Entry, axes: Iterable[str]) -> str:
+    """Return the name of the load case of an entry, such as U8_Hs1_Tp6."""
+    classes = (axis + (entry.height if axis.startswith("H") else entry.period) for axis in axes)
+    return "_".join([f"U{entry.wind}", *classes] if entry.wind else classes)
+
+
+def _with_wind(entries: list[_Entry], winds: Sequence[WindClass]) -> Iterator[_Entry]:
     """Divide every entry among the wind speeds that have the same quantiles as its Hs.
 
-    An entry has a line number, `cells` (wind speed, row bin, column bin) and an occurrence.
-    `height_index` is that of Hs among the cells. Each of the `winds` has a speed and the cumulative
-    probabilities at the ends of its bin. At a given Hs, the period is independent of the wind.
+    At a given Hs, the period is independent of the wind.
     """
-    total = sum(occurrence for _, _, occurrence in entries)
-    for line, cells, occurrence in entries:
-        wave_height = float(cells[height_index])
+    total = sum(entry.occurrence for entry in entries)
+    for entry in entries:
         # This Hs spans the cumulative probabilities from low to high.
-        low = sum(x for _, other, x in entries if float(other[height_index]) < wave_height) / total
-        high = (
-            sum(x for _, other, x in entries if float(other[height_index]) <= wave_height) / total
-        )
+        low = sum(e.occurrence for e in entries if float(e.height) < float(entry.height)) / total
+        high = sum(e.occurrence for e in entries if float(e.height) <= float(entry.height)) / total
         for speed, start, end in winds:
             overlap = min(high, end) - max(low, start)
             if overlap > 1e-12:  # less is a rounding error
-                yield line, [f"{speed:g}", *cells[1:]], occurrence * overlap / (high - low)
+                occurrence = entry.occurrence * overlap / (high - low)
+                yield entry._replace(wind=f"{speed:g}", occurrence=occurrence)
+
+
+def _note(message: str) -> Alert:
+    return Alert(severity=INFO, code="load_table", message=message)
 
 
 def _warning(message: str, remedy: str) -> Alert:
     return Alert(severity=WARNING, code="load_table", message=message, remedy=remedy)
 
 
-def _ambiguity_alerts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
-    """Yield warnings for what may be misread in a scatter matrix.
-
-    These are a stray number in a top left cell (corner), a class of 0, and percentages that add up
-    to less than 98. Each of the `entries` is a line number, its cells and its occurrence.
-    """
-    for line, (first, *_) in rows:
+def _ambiguity_alerts(matrices: list[_Matrix], entries: list[_Entry]) -> Iterator[Alert]:
+    """Yield alerts for a stray number in a corner, open classes, a class of 0 and low sums."""
+    for matrix in matrices:
         # A digit that belongs to neither the name of a quantity nor the wind speed
-        if _AXIS.search(first) and re.search(r"\d", _WIND.sub("", _AXIS.sub("", first))):
-            text = f"A number in the corner {first!r} (line {line}) has no effect."
+        if re.search(r"\d", _WIND.sub("", AXIS.sub("", matrix.corner))):
+            line, _ = matrix.rows[0]
+            text = f"A number in the corner {matrix.corner!r} (line {line}) has no effect."
             yield _warning(text, "Write a wind speed as U=12. Other conditions need a table.")
-    # The cells of an entry are its wind speed, then the classes of its row and column.
-    if any("0" in cells[1:] for _, cells, _ in entries):
+    cells = [cell for matrix in matrices for _, row in matrix.rows for cell in row]
+    if any(match[1] + match[4] for match in map(_CLASS.fullmatch, cells) if match):
+        yield _note("An open class of the scatter matrix is taken to be as wide as its neighbour.")
+    if any("0" in (entry.height, entry.period) for entry in entries):
         text = (
             "The seas may be too low, because the scatter matrix has a class of 0. fowtio takes a"
             " single value as the middle of its class."
         )
         yield _warning(text, "If the values are the lower ends, write ranges such as 0-1.")
-    total = sum(entry for _, _, entry in entries)
-    if total < 98 and any(cell.endswith("%") for _, cells in rows for cell in cells[1:]):
+    total = sum(entry.occurrence for entry in entries)
+    if total < 98 and any(cell.endswith("%") for cell in cells):
         text = (
             f"The entries of the scatter matrix add up to {total:.3g} %, and are scaled to 100 %."
         )
         yield _warning(text, "Add the missing sea states and wind speeds.")
 
 
-def _conditional_alerts(entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
-    """Warn if the matrix of every wind speed adds up to 1 or 100 % by itself.
-
-    Each of the `entries` is a line number, its bins (wind speed, row, column) and its occurrence.
-    """
+def _conditional_alerts(entries: list[_Entry]) -> Iterator[Alert]:
+    """Warn if the matrix of every wind speed adds up to 1 or 100 % by itself."""
     sums: dict[str, float] = defaultdict(float)
-    for _, (wind_speed, _, _), entry in entries:
-        sums[wind_speed] += entry
+    for entry in entries:
+        sums[entry.wind] += entry.occurrence
     if len(sums) < 2:
         return
     for whole in (1, 100):
@@ -155,63 +352,3 @@ def _conditional_alerts(entries: list[tuple[int, list[str], float]]) -> Iterator
                 f" {whole}."
             )
             yield _warning(text, "Multiply each matrix by the probability of its wind speed.")
-
-
-def _axes(path: Path, line: int, corner: str) -> list[str]:
-    """Return the headings of the quantities of rows and columns."""
-    quantities = _AXIS.findall(corner)
-    if sorted(name[0].lower() for name, _ in quantities) != ["h", "t"]:
-        expected = "the quantities of the rows and columns of a scatter matrix, such as Hs / Tp"
-        raise FormatError(path, line, expected=expected, found=corner or "an empty corner")
-    return [f"{name} {unit}".strip() for name, unit in quantities]
-
-
-def _entries(path: Path, rows: Rows, axes: list[str]) -> Iterator[tuple[int, list[str], float]]:
-    """Yield line number, [wind speed, row bin, column bin] and value of each non-zero cell.
-
-    Bins are given by their midpoints. `axes` names the quantities of rows and columns, such as Hs
-    and Tp, which the top left cell (corner) of every matrix must repeat.
-    """
-    wind, columns = "", list[str | None]()
-    for line, (first, *cells) in rows:
-        if _AXIS.search(first):  # a corner begins a new matrix
-            if _axes(path, line, first) != axes:
-                raise FormatError(path, line, expected=" / ".join(axes), found=first)
-            wind = _wind_speed(path, line, first)
-            # A column without a heading is None, and one of sums is "".
-            columns = [_middle(path, line, cell) if cell else None for cell in cells]
-        elif row := _middle(path, line, first):
-            for column, cell in zip_longest(columns, cells):
-                text = "0" if cell in (None, "", "-") else cell.removesuffix("%").strip()
-                if not is_number(text) or number(text) < 0:
-                    raise FormatError(path, line, expected="an entry of 0 or more", found=cell)
-                if column is None and number(text):
-                    raise FormatError(path, line, expected="a class or Sum above it", found=cell)
-                if column and number(text):
-                    yield line, [wind, row, column], number(text)
-
-
-def _wind_speed(path: Path, line: int, corner: str) -> str:
-    """Return the wind speed [m/s] in the top left cell of a scatter matrix; empty without one.
-
-    For a range, as in "Hs / Tp U=11-13 m/s", it is the midpoint.
-    """
-    if not (match := _WIND.search(_AXIS.sub("", corner))):
-        return ""
-    speed_class, _, _, written_unit = match.groups()
-    units = QUANTITIES["wind_speed"].units
-    unit = written_unit.strip("[]()\\/,;: ").lower() or "m/s"
-    if unit not in units:
-        expected = "the wind speed at hub height, such as U=12 or U=11-13 m/s"
-        raise FormatError(path, line, expected=expected, found=corner)
-    return f"{float(_middle(path, line, speed_class)) * units[unit]:g}"
-
-
-def _middle(path: Path, line: int, cell: str) -> str:
-    """Return the midpoint of a scatter-matrix bin such as "1.5" or "1-2"; empty for a total."""
-    if cell.lower().strip() in _TOTALS:
-        return ""
-    if not (match := _CLASS.fullmatch(cell.strip())):
-        raise FormatError(path, line, expected="a class such as 1.5 or 1-2", found=cell or "none")
-    ends = [float(end.replace(",", ".")) for end in match.groups() if end]
-    return f"{sum(ends) / len(ends):g}"

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import compress, pairwise
+from itertools import compress, dropwhile, pairwise
 from pathlib import Path, PureWindowsPath
 from typing import Any
 from xml.etree import ElementTree
@@ -21,11 +22,12 @@ from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
 from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
+from fowtio.formats.text import number_at, read_lines
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.completeness import loss_alerts
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
 from fowtio.study.line_strength import LINE_STRENGTH, LineSpecification, line_specification
-from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
+from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.operability import why_no_operation
 from fowtio.study.parts import (
     COEFFICIENTS,
@@ -149,7 +151,9 @@ def _read_points(written: str, folder: Path) -> tuple[tuple[float, ...], ...]:
 
 def _read_frequencies(path: Path) -> tuple[float, ...]:
     """Frequencies [Hz] of a file."""
-    (frequencies,) = read_columns(path, "one frequency (Hz)", 1)
+    cells = (re.split("[#!]", text)[0].strip(" \t;,") for text in read_lines(path))
+    rows = dropwhile(lambda row: not re.match(r"[-+.\d]", row[1]), enumerate(cells, start=1))
+    frequencies = np.array([number_at(path, line, cell) for line, cell in rows if cell])
     if len(frequencies) < 10 or np.any(np.diff(frequencies, prepend=0.0) <= 0):
         raise FormatError(path, expected="10 or more frequencies (Hz), above 0 and ascending")
     return tuple(frequencies.tolist())

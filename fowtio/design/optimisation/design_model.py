@@ -251,7 +251,7 @@ def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
     rows: list[dict[str, Any]] = []
     for case in cases:
         for k, sea in enumerate(case.seas):
-            row = load_case_row(replace(case, sea=sea, name=f"+{case.name}" if k else case.name))
+            row = load_case_row(replace(case, sea=sea)) | ({"name": f"+{case.name}"} if k else {})
             if sea.omega is not None and sea.spectrum is not None:
                 row["spectrum"] = f"input/spectrum{len(rows) + 1}.txt"
                 # The file is in Hz and m²/Hz.

@@ -17,7 +17,7 @@ from numpy.typing import ArrayLike
 from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.hydro.aqwa_lis import aqwa_coefficients, common_grid, from_lags, unit_of_mass
 from fowtio.formats.hydro.common import (
     FLOATS_FREELY,
@@ -229,7 +229,7 @@ class _Database:
 
 AQWA_AH1 = Format(
     name="AQWA database (.AH1)",
-    recognises=lambda path, head: head.lstrip(b"\xef\xbb\xbf")[:1] == b"*" and b"\nGENERAL" in head,
+    recognises=lambda path, head: head_text(head)[:1] == "*" and "\nGENERAL" in head_text(head),
     read=read_aqwa_ah1,
     describe=describe_hydro,
     problems=hydro_problems,

@@ -19,7 +19,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.hydro.common import (
     SPRINGS_UNKNOWN,
     BodyChoice,
@@ -592,7 +592,8 @@ def _numbers_or_none(text: str) -> list[float] | None:
 
 
 def _is_lis(path: Path, head: bytes) -> bool:
-    return b"DECK" in head and (b"AQWA" in head.upper() or b"H Y D R O D Y N A M I C" in head)
+    text = head_text(head)
+    return "DECK" in text and ("AQWA" in text.upper() or "H Y D R O D Y N A M I C" in text)
 
 
 AQWA_LIS = Format(

@@ -14,7 +14,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, span
+from fowtio.formats.format import Format, head_text, span
 from fowtio.formats.hydro.aqwa_ah1 import Grid, read_header
 from fowtio.formats.hydro.aqwa_lis import common_grid
 from fowtio.formats.hydro.common import BodyChoice, choose_bodies, coefficient_table
@@ -110,7 +110,7 @@ def _describe(data: AqwaSecondOrder) -> list[tuple[str, str]]:
 
 AQWA_QTF = Format(
     name="AQWA second-order forces (.QTF)",
-    recognises=lambda path, head: head.lstrip(b"\xef\xbb\xbf \t")[:4] == b"AQTF",
+    recognises=lambda path, head: head_text(head).lstrip().startswith("AQTF"),
     read=read_aqwa_qtf,
     describe=_describe,
 )

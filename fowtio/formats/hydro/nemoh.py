@@ -16,7 +16,7 @@ import numpy as np
 from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.hydro.common import (
     BodyChoice,
     CoefficientFields,
@@ -461,7 +461,9 @@ def _recognises(path: Path, head: bytes) -> bool:
     if path.is_dir():
         return _find(path, "Nemoh.cal") is not None
     return path.name.lower() == "nemoh.cal" or (
-        path.suffix.lower() == ".tec" and b"VARIABLES=" in head and b'"w (rad' in head
+        path.suffix.lower() == ".tec"
+        and "VARIABLES=" in head_text(head)
+        and '"w (rad' in head_text(head)
     )
 
 

@@ -18,7 +18,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.bounded import parse_yaml
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
     CoefficientFields,
@@ -353,7 +353,7 @@ def _choice(path: Path, vessel: YamlMapping, key: str, values: tuple[str, ...]) 
 
 
 def _recognises(path: Path, head: bytes) -> bool:
-    return b"OrcaFlex" in head[:400] and Path(path).suffix.lower() in (".yml", ".yaml")
+    return "OrcaFlex" in head_text(head)[:400] and Path(path).suffix.lower() in (".yml", ".yaml")
 
 
 ORCAFLEX = Format(

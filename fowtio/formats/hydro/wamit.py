@@ -21,7 +21,7 @@ from numpy.typing import ArrayLike
 
 from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, SeveralBodies, span
+from fowtio.formats.format import Format, SeveralBodies, head_lines, span
 from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
     WEIGHT_UNKNOWN,
@@ -833,7 +833,7 @@ def _numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...
     integers : tuple of int
         Columns that must hold whole numbers.
     """
-    lines = [line.split() for line in head.decode("latin-1").splitlines()[1:3] if line.strip()]
+    lines = [line.split() for line in head_lines(head)[1:3] if line.strip()]
     row = lines[0] if lines else []
     return len(row) in widths and all(row[k].lstrip("-").isdigit() for k in integers)
 

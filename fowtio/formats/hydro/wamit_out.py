@@ -16,7 +16,7 @@ import numpy as np
 from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.hydro.common import (
     WEIGHT_ASSUMED,
     WEIGHT_SUBTRACTED,
@@ -451,7 +451,9 @@ def _values(path: str | Path, k: int, text: str, count: int) -> list[float]:
 
 WAMIT_OUTPUT = Format(
     name="WAMIT .out (formatted output)",
-    recognises=lambda path, head: b"WAMIT" in head and b"Period       Time" in head,
+    recognises=lambda path, head: (
+        "WAMIT" in head_text(head) and "Period       Time" in head_text(head)
+    ),
     read=read_wamit_out,
     describe=describe_hydro,
     problems=hydro_problems,

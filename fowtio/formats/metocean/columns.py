@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, replace
+from math import tau
 
-KNOT = 1852 / 3600
-_DEG = 3.141592653589793 / 180
+from fowtio.formats.units import split_unit
+from model.reuse import shared_results
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -20,58 +21,18 @@ class MetoceanQuantity:
     ----------
     patterns : tuple of str
         Regular expressions of headings (whole, lower case, words separated by single blanks).
-    units : dict of float
-        Factor to SI by lower-case unit.
+    unit : str
+        SI unit.
     low, high : float
         Plausible range, SI.
     """
 
     patterns: tuple[str, ...]
-    units: dict[str, float]
+    unit: str
     low: float
     high: float
     what: str
 
-
-_SPEED = {
-    "m/s": 1.0,
-    "m s-1": 1.0,
-    "m s**-1": 1.0,
-    "ms-1": 1.0,
-    "m.s-1": 1.0,
-    "meter second-1": 1.0,
-    "kn": KNOT,
-    "kt": KNOT,
-    "kts": KNOT,
-    "knot": KNOT,
-    "knots": KNOT,
-    "km/h": 1 / 3.6,
-    "kmh": 1 / 3.6,
-    "mph": 0.44704,
-    "ft/s": 0.3048,
-}
-_LENGTH = {
-    "m": 1.0,
-    "metre": 1.0,
-    "metres": 1.0,
-    "meter": 1.0,
-    "meters": 1.0,
-    "cm": 0.01,
-    "ft": 0.3048,
-    "feet": 0.3048,
-}
-_TIME = {"s": 1.0, "sec": 1.0, "second": 1.0, "seconds": 1.0}
-_ANGLE = {
-    "deg": _DEG,
-    "degree": _DEG,
-    "degrees": _DEG,
-    "°": _DEG,
-    "degt": _DEG,
-    "degrees_true": _DEG,
-    "degree_true": _DEG,
-    "rad": 1.0,
-    "radians": 1.0,
-}
 
 _HEIGHT = r"( (at )?\d+ ?m?( height)?)?"
 QUANTITIES = {
@@ -88,7 +49,7 @@ QUANTITIES = {
             r"uw",
             r"wind_?speed_?\d*m?",
         ),
-        units=_SPEED,
+        unit="m/s",
         low=0.0,
         high=80.0,
         what="wind speed",
@@ -106,7 +67,7 @@ QUANTITIES = {
             "wave ?height",
             "hsig",
         ),
-        units=_LENGTH,
+        unit="m",
         low=0.0,
         high=35.0,
         what="significant wave height",
@@ -123,7 +84,7 @@ QUANTITIES = {
             "sea surface wave period at variance spectral density maximum",
             "tpeak",
         ),
-        units=_TIME,
+        unit="s",
         low=0.5,
         high=40.0,
         what="peak period",
@@ -140,7 +101,7 @@ QUANTITIES = {
             "mean zero.*period",
             "sea surface wave mean period .* second frequency moment",
         ),
-        units=_TIME,
+        unit="s",
         low=0.5,
         high=40.0,
         what="zero-up-crossing period",
@@ -152,7 +113,7 @@ QUANTITIES = {
             "standard deviation( of wind speed)?",
             "ws ?std",
         ),
-        units=_SPEED,
+        unit="m/s",
         low=0.0,
         high=20.0,
         what="standard deviation of the wind speed",
@@ -164,9 +125,9 @@ QUANTITIES = {
             r"wind (from |to |coming from |going to )?dir(ection)?.*",
             r"wind_?dir(ection)?.*",
         ),
-        units=_ANGLE,
-        low=-2 * 180 * _DEG,
-        high=4 * 180 * _DEG,
+        unit="rad",
+        low=-tau,
+        high=2 * tau,
         what="wind direction",
     ),
     "wave_heading": MetoceanQuantity(
@@ -183,9 +144,9 @@ QUANTITIES = {
             "vped",
             "dir",
         ),
-        units=_ANGLE,
-        low=-2 * 180 * _DEG,
-        high=4 * 180 * _DEG,
+        unit="rad",
+        low=-tau,
+        high=2 * tau,
         what="wave direction",
     ),
 }
@@ -229,7 +190,7 @@ QUANTITIES |= {
 QUANTITIES |= {
     "turbulence_intensity": MetoceanQuantity(
         patterns=(f"(ti|turbulence( intensity)?){_HEIGHT}",),
-        units={"fraction": 1.0, "%": 0.01},
+        unit="fraction",
         low=0.0,
         high=1.0,
         what="turbulence intensity",
@@ -241,7 +202,7 @@ QUANTITIES |= {
             "cs",
             "sea water speed",
         ),
-        units=_SPEED | {"cm/s": 0.01},
+        unit="m/s",
         low=0.0,
         high=10.0,
         what="current speed",
@@ -266,38 +227,33 @@ _OF_DIRECTION = re.compile(
 )
 _TOWARDS = re.compile(r"\b(to|towards?|going to|propagation|oceanographic)\b")
 _FROM = re.compile(r"\b(from|coming|meteorological)\b|^mwd$|^wdir$|^vmdr$")
-_UNIT = re.compile(r"[\[(]\s*([^\[\]()]*?)\s*[\])]\s*$")
 
 
 def split_heading(heading: str) -> tuple[str, str]:
-    """Return a heading and the unit in brackets it ends with.
+    """Return the name in a heading, in lower case with single blanks, and its unit."""
+    name, unit = split_unit(heading, unit_of_quantity)
+    return plain_name(name), unit
 
-    Returns
-    -------
-    name : str
-        Lower case, words separated by single blanks.
-    unit : str
-        Lower case, empty without one.
-    """
-    unit_match = _UNIT.search(heading)
-    unit = unit_match[1].strip().lower() if unit_match else ""
-    name = _UNIT.sub("", heading) if unit_match else heading
+
+def plain_name(name: str) -> str:
+    """Return a name in lower case, with single blanks between its words."""
     name = name.removesuffix("_0")  # MHKiT appends the index of the location
-    return " ".join(name.replace("_", " ").lower().split()), unit
+    return " ".join(name.replace("_", " ").lower().split())
+
+
+def unit_of_quantity(name: str) -> str | None:
+    """Return the SI unit of the quantity with a name, or None if there is no such quantity."""
+    return next((QUANTITIES[quantity].unit for quantity in _named(plain_name(name))), None)
 
 
 def quantities_of(heading: str) -> list[str]:
-    """Return the quantities that the heading of a column may mean.
+    """Return the quantities that a heading may mean; more than one if it is ambiguous."""
+    return _named(split_heading(heading)[0])
 
-    Returns
-    -------
-    list of str
-        More than one when the heading is ambiguous.
-    """
-    name, _ = split_heading(heading)
-    quantities = [
-        key for key, q in QUANTITIES.items() if any(re.fullmatch(p, name) for p in q.patterns)
-    ]
+
+@shared_results(1024)
+def _named(name: str) -> list[str]:
+    quantities = [key for key, pattern in _patterns().items() if pattern.fullmatch(name)]
     # `HEADINGS` are the quantities that are directions. "Wave direction spread" is none of them.
     quantities = [key for key in quantities if not (key in HEADINGS and _NO_BEARING.search(name))]
     # Wind sea and swell are partitions of the total sea. A column that names one must not be taken
@@ -305,6 +261,11 @@ def quantities_of(heading: str) -> list[str]:
     if _PARTITION.search(name) and "combined" not in name:
         return [key for key in quantities if key.startswith(tuple(_PARTITIONS))]
     return [key for key in quantities if key.startswith(tuple(_PARTITIONS))] or quantities
+
+
+@shared_results(1)
+def _patterns() -> dict[str, re.Pattern[str]]:
+    return {key: re.compile("|".join(q.patterns)) for key, q in QUANTITIES.items()}
 
 
 def measurement_height(heading: str) -> float | None:
@@ -323,7 +284,7 @@ def direction_sense(heading: str) -> str:
     """
     name, unit = split_heading(heading)
     # Phrases such as "relative to" and "from north" say nothing about the sense.
-    text = _NO_SENSE.sub("", f"{name} {unit}")
+    text = _NO_SENSE.sub("", f"{name} {unit.lower()}")
     if _TOWARDS.search(text):
         return "to"
     return "from" if _FROM.search(text) or _FROM.search(name) else ""
@@ -331,10 +292,4 @@ def direction_sense(heading: str) -> str:
 
 def angle_unit(unit: str) -> str:
     """Return the unit of a compass bearing without its qualifiers, as in "deg N, coming from"."""
-    return _OF_DIRECTION.sub("", unit).strip()
-
-
-def is_unit(cell: str) -> bool:
-    """Return whether a cell, with or without brackets, is the unit of any quantity."""
-    unit = cell.strip("#[]() ").lower()
-    return any(unit in q.units or angle_unit(unit) in q.units for q in QUANTITIES.values())
+    return _OF_DIRECTION.sub("", unit.lower()).strip()

@@ -16,7 +16,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import write_csv
-from fowtio.formats.format import Format, head_lines, span
+from fowtio.formats.format import Format, span
 from fowtio.formats.metocean.columns import (
     HEADINGS,
     QUANTITIES,
@@ -26,37 +26,14 @@ from fowtio.formats.metocean.columns import (
     quantities_of,
     split_heading,
 )
-from fowtio.formats.metocean.table import (
-    heading_line,
-    is_time,
-    names_record,
-    read_table,
-    split_headings,
-    time_parts,
-    times,
-)
+from fowtio.formats.metocean.table import is_record, record_columns
+from fowtio.formats.metocean.times import is_time, time_columns, times
+from fowtio.formats.tables.cells import CODES, is_code, is_missing, missing_codes
+from fowtio.formats.units import unit_factor
 from fowtio.lazy import pd
 from model.describe import brief_repr
 from model.environment.sea import PERIOD_RATIOS
 
-_MISSING_TEXT = {"", "nan", "na", "n/a", "null", "none", "-", "--", "mm", "nat"}
-SENTINELS = (
-    -999.0,
-    -9999.0,
-    -99.0,
-    -999.9,
-    -9999.9,
-    -32767.0,
-    -32768.0,
-    99.0,
-    999.0,
-    9999.0,
-    99.9,
-    999.9,
-    9999.9,
-    1e20,
-    9.969209968386869e36,
-)
 _PLACE = ("latitude", "longitude", "lat", "lon")
 _PEAK_DIRECTION = re.compile(r"peak|pdir|dp|vped|maximum", re.IGNORECASE)
 _SAMPLED = ("significant_height", "wind_sea_height", "wind_speed", "peak_period", *PERIOD_RATIOS)
@@ -150,12 +127,18 @@ class Metocean:
         wave_heading [rad] of propagation, 0 along +x, counter-clockwise, in [0, 2π). Likewise
         height, period (Tp) and heading after wind_sea_ and swell_, current_speed, current_heading,
         and turbulence_intensity [-].
+    reading : tuple of (str, str)
+        How a table was understood: its sheet, columns and rows.
+    omissions : tuple of str
+        Sheets and rows that look like data, but are not read.
     """
 
     time: np.ndarray
     values: Mapping[str, np.ndarray]
     report: MetoceanReport
     source: str = ""
+    reading: tuple[tuple[str, str], ...] = ()
+    omissions: tuple[str, ...] = ()
 
     __repr__ = brief_repr
 
@@ -210,7 +193,7 @@ def read_metocean(
     wind_height: float = 100.0,
     time_zone: str = "UTC",
     day_first: bool | None = None,
-    sentinels: tuple[float, ...] = SENTINELS,
+    sentinels: tuple[float, ...] = CODES,
     needs_time: bool = True,
 ) -> Metocean:
     """Return a metocean record with a report of everything doubtful in it.
@@ -237,7 +220,7 @@ def read_metocean(
     day_first : bool, optional
         Whether 01/02/2020 is 1 February; needed only where both readings are possible.
     sentinels : tuple of float
-        Numbers that stand for missing values; those within the plausible range of a quantity are
+        Numbers that stand for missing values; those among the other values of their column are
         kept.
     needs_time : bool
         If false, a table without times is read too. Its rows get consecutive hours from 1970, and
@@ -250,10 +233,10 @@ def read_metocean(
         unreadable times.
     """
     path = Path(path)
-    table, attributes = read_table(path)
+    table, attributes, source = record_columns(path)
     given_headings = dict(columns or {})
-    time_headings = set() if "time" in given_headings else set(time_parts(table).values())
-    faults = _Count()
+    time_headings = set() if "time" in given_headings else set(time_columns(table))
+    faults = _Count(notes=source.notes() if source else [])
     if "wind_speed" not in given_headings:
         table = _wind_of_components(path, table, attributes, wind_height, faults.notes)
     names = _headings_by_quantity(
@@ -263,7 +246,7 @@ def read_metocean(
         wind_height,
         faults.notes,
     )
-    has_time = needs_time or "time" in given_headings or time_headings or any(map(is_time, table))
+    has_time = needs_time or "time" in given_headings or time_headings
     time = np.arange(len(table)).astype("datetime64[h]").astype("datetime64[ns]")
     if has_time:
         time = times(path, table, given_headings.get("time"), time_zone, day_first, faults.notes)
@@ -308,7 +291,24 @@ def read_metocean(
     unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
     unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
     step = record.report.step if has_time else 0.0
-    return replace(record, report=replace(record.report, unused=unused, step=step))
+    record = replace(record, report=replace(record.report, unused=unused, step=step))
+    if source is None:
+        return record
+    meanings = dict.fromkeys(taken, "time") | {h: QUANTITIES[q].what for q, h, *_ in column_report}
+    components = {h: "wind" for h in source.headings if h and h not in table}
+    reading = source.describe(
+        {
+            source.headings.index(h): meaning
+            for h, meaning in (meanings | components).items()
+            if h in source.headings
+        },
+        len(record.time),
+    )
+    return replace(
+        record,
+        reading=tuple(reading),
+        omissions=tuple(f"{path.name}: {text}" for text in source.omissions()),
+    )
 
 
 def _assumed_sense(quantity: str, heading: str, notes: list[str]) -> str:
@@ -422,26 +422,22 @@ def _unit(path: Path, quantity: str, heading: str, stated_unit: str) -> tuple[st
 
     The unit is `stated_unit`, or else that in the heading, or else SI (degrees for directions).
     """
-    factors = QUANTITIES[quantity].units
-    unit = (stated_unit or split_heading(heading)[1]).lower().strip()
-    unit = angle_unit(unit) if quantity in HEADINGS else unit
-    if not unit or unit in ("-", "1"):
-        unit = "deg" if quantity in HEADINGS else next(iter(factors))
-    if unit not in factors:
-        raise FormatError(
-            path,
-            expected=f"a unit of {quantity}: {', '.join(factors)}",
-            found=unit,
-            hint="Write it in brackets after the heading",
-        )
-    return unit, factors[unit]
+    si_unit = QUANTITIES[quantity].unit
+    unit = stated_unit or split_heading(heading)[1]
+    unit = angle_unit(unit) if quantity in HEADINGS else unit.lower().strip()
+    if unit in ("", "-", "1"):
+        unit = "deg" if quantity in HEADINGS else si_unit
+    if (factor := unit_factor(unit, si_unit)) is None:
+        expected = f"a unit of the {QUANTITIES[quantity].what} {heading!r}, such as {si_unit}"
+        raise FormatError(path, None, expected, unit, "Write it in brackets after the heading")
+    return unit, factor
 
 
 def _intensity(column: pd.Series, unit: str, faults: _Count) -> tuple[str, pd.Series]:
     """Return the unit and the cells of a turbulence intensity, which may be in per cent."""
     text = column.astype(str)
     if text.str.endswith("%").any():
-        return "%", text.str.removesuffix("%")
+        return "%", text.str.rstrip(" %")
     if not unit and pd.to_numeric(column, errors="coerce").median() > 1:
         faults.notes.append(f"{column.name}: taken as per cent")
         return "%", column
@@ -456,7 +452,7 @@ def _numbers(column: pd.Series, quantity: str, faults: _Count) -> np.ndarray:
     values = pd.to_numeric(column, errors="coerce").to_numpy(dtype=float)
     bad = ~np.isfinite(values)
     missing = bad.copy()
-    missing[bad] = column[bad].map(lambda t: str(t).strip().lower()).isin(_MISSING_TEXT)
+    missing[bad] = [is_missing(str(cell)) for cell in column[bad]]
     faults.missing[quantity] = missing
     faults.unreadable[quantity] = bad & ~missing
     return np.where(bad, np.nan, values)
@@ -473,12 +469,10 @@ def _believable(
     limits = QUANTITIES[quantity]
     values = raw * factor
     outside = (values < limits.low) | (values > limits.high)
-    is_sentinel = np.isclose(raw[:, None], np.array(sentinels), rtol=1e-6, atol=0).any(axis=1)
-    # A sentinel within the plausible range is kept: -99, for example, can be a real angle. But if
-    # the other values exceed 180 and are never negative, they are bearings from 0 to 360 degrees,
-    # among which a negative sentinel does mark a missing value.
-    if (raw[~is_sentinel] > 180).any() and not (raw[~is_sentinel] < 0).any():
-        outside |= is_sentinel & (raw < 0)
+    is_sentinel = is_code(raw, sentinels)
+    # Within the plausible range, only the other values tell a code. Any bearing may be a real one.
+    is_bearing = (quantity in HEADINGS) & (raw >= 0)
+    outside |= missing_codes(raw, sentinels) & ~is_bearing
     faults.sentinel[quantity] = outside & is_sentinel
     faults.out_of_range[quantity] = outside & ~is_sentinel
     return np.where(outside, np.nan, values)
@@ -639,31 +633,18 @@ def write_metocean(record: Metocean, path: str | Path) -> Path:
     return write_csv(table.rename(columns=_TITLES), path)
 
 
-def _recognises(path: Path, head: bytes) -> bool:
-    """Return whether a file is netCDF, a workbook, or text with headings of time and sea state."""
-    if head.startswith((b"CDF", b"\x89HDF")):
-        return True
-    if head.startswith(b"PK\x03\x04"):  # a zip archive
-        return Path(path).suffix.lower() in (".xlsx", ".xlsm")
-    lines = head_lines(head)
-    start = heading_line(lines)
-    return start is not None and names_record(split_headings(lines[start]))
-
-
 def _describe(record: Metocean) -> list[tuple[str, str]]:
     """Return labels and texts on the times, the range of each quantity, and the assumptions."""
     report = record.report
     first, last = (_day(t) for t in record.time[[0, -1]])
     rows = [
         ("time", f"{first} to {last} UTC"),
+        *record.reading,
         ("rows", f"{report.rows} read, {len(record.time)} kept, one every {report.step:.10g} s"),
     ]
     for quantity, heading, unit, factor in report.columns:
-        # The first unit of a quantity is its SI unit.
         shown_unit, scale = (
-            ("deg", 180 / np.pi)
-            if quantity in HEADINGS
-            else (next(iter(QUANTITIES[quantity].units)), 1.0)
+            ("deg", 180 / np.pi) if quantity in HEADINGS else (QUANTITIES[quantity].unit, 1.0)
         )
         column = f"column {heading!r}, {unit}" + (
             "" if factor == 1 or quantity in HEADINGS else f" x {factor:.6g}"
@@ -692,14 +673,14 @@ _WRONG = {
 def metocean_problems(record: Metocean) -> list[str]:
     """Return everything that is wrong with a record, with counts."""
     report = record.report
-    problems = []
+    problems = list(record.omissions)
     for quantity, *_ in report.columns:
         name, spec = quantity.replace("_", " "), QUANTITIES[quantity]
         # For each kind of fault, such as `sentinel`, the report counts the values by quantity.
         for fault, text in _WRONG.items():
             number = getattr(report, fault)[quantity]
             limits = (
-                f", outside {spec.low:g} to {spec.high:g} {next(iter(spec.units))}"
+                f", outside {spec.low:g} to {spec.high:g} {spec.unit}"
                 if fault == "out_of_range"
                 else ""
             )
@@ -744,7 +725,7 @@ def _day(time: np.datetime64) -> str:
 
 METOCEAN = Format(
     name="Metocean record (CSV, TSV, text, xlsx, netCDF)",
-    recognises=_recognises,
+    recognises=is_record,
     read=read_metocean,
     describe=_describe,
     problems=metocean_problems,

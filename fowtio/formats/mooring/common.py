@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.openfast.input import tokens
+from fowtio.formats.openfast.input import row_tokens
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells, take
 from model.mooring.network import PER_LINE, LineDynamics, MooringSystem
@@ -235,7 +235,7 @@ def read_table(
         expected = f"column names and units in brackets in the section of {name}"
         raise FormatError(path, line, expected, text)
     rows: list[tuple[int, list[str]]] = [
-        (i, Cells(tokens(text), Path(path), i)) for i, text in table[2:]
+        (i, Cells(row_tokens(text), Path(path), i)) for i, text in table[2:]
     ]
     if count and int(count[1]) != len(rows):
         expected = f"{count[1]} rows in the section of {name}"

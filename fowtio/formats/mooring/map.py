@@ -16,7 +16,7 @@ import numpy as np
 
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, head_lines
+from fowtio.formats.format import Format, head_lines, head_text
 from fowtio.formats.mooring.common import (
     MooringFile,
     check_width,
@@ -25,7 +25,7 @@ from fowtio.formats.mooring.common import (
     row_text,
     rule,
 )
-from fowtio.formats.openfast.input import tokens
+from fowtio.formats.openfast.input import row_tokens, tokens
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells
 from fowtio.formats.text import is_number, number_at
@@ -98,7 +98,7 @@ def read_map(path: str | Path) -> MooringFile:
     section = next(sections)
     title_line = 1
     for i, line in enumerate(included_lines(path), start=1):
-        words = tokens(line.split("!")[0])
+        words = (tokens if section == "options" else row_tokens)(line.split("!")[0])
         if i == title_line or not words:
             continue
         if i < title_line + _HEADER_LINES:
@@ -333,7 +333,9 @@ def _repeated(
 
 def _recognises(path: Path, head: bytes) -> bool:
     # MoorDyn has the same rows of anchors, but its lines have a number of segments.
-    return any(map(_ANCHOR_ROW.match, head_lines(head))) and b"numsegs" not in head.lower()
+    return (
+        any(map(_ANCHOR_ROW.match, head_lines(head))) and "numsegs" not in head_text(head).lower()
+    )
 
 
 def _describe(file: MooringFile) -> list[tuple[str, str]]:

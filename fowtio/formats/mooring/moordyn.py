@@ -18,7 +18,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.format import Format, head_lines
+from fowtio.formats.format import Format, head_lines, head_text
 from fowtio.formats.mooring.common import (
     DYNAMICS,
     MooringFile,
@@ -652,7 +652,7 @@ def _cell(file: MooringFile, row: list[str], column: str) -> str:
 def _recognises(path: Path, head: bytes) -> bool:
     names = set()
     section = None
-    has_segments = b"numsegs" in head.lower()
+    has_segments = "numsegs" in head_text(head).lower()
     for line in head_lines(head):
         if "---" in line[:5]:
             names.add(section := section_name(line, _SECTIONS))

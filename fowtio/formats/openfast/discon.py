@@ -23,7 +23,7 @@ from numpy.typing import ArrayLike
 
 from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text
 from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file_or_beside, is_number, number, read_lines
@@ -533,7 +533,7 @@ def _tower_damper(file: InputFile) -> MotionFeedback:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
-    return b"PC_GS_KP" in head and b"VS_ControlMode" in head
+    return "PC_GS_KP" in head_text(head) and "VS_ControlMode" in head_text(head)
 
 
 def _describe(content: Discon) -> list[tuple[str, str]]:

@@ -18,7 +18,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, head_text, read_head
 from fowtio.formats.openfast.linearisation import (
     MATRIX_ROW,
     read_linearisation,
@@ -52,8 +52,7 @@ _VALUE = re.compile(r"\s([-+]?\d\.\d+E[-+]\d+)\s+op$")
 
 def read_records(path: Path) -> tuple[Linearisation, ...]:
     """Return the one record of an OpenFAST .lin file, or all azimuths of a FAST v7 file."""
-    with path.open("rb") as file:
-        head = file.read(8192)
+    head = read_head(path)
     return read_fast7_lin(path) if _recognises(path, head) else (read_linearisation(path),)
 
 
@@ -337,7 +336,7 @@ def _wind_speed(names: dict[str, _Signals]) -> float | None:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
-    return b"Order of linearized model, MdlOrder" in head
+    return "Order of linearized model, MdlOrder" in head_text(head)
 
 
 def _describe(records: tuple[Linearisation, ...]) -> list[tuple[str, str]]:

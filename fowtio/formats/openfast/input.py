@@ -37,7 +37,8 @@ from fowtio.formats.text import (
 )
 from model.reuse import shared_results
 
-TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
+TOKEN = re.compile(r'"(?:[^"]|"")*"|\'[^\']*\'|[^\s,]+')
+ROW_TOKEN = re.compile(rf"""(?<!\S)[-+]?\d+,\d+(?:[eEdD][-+]?\d+)?(?!\S)|{TOKEN.pattern}""")
 _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
 # a value of stars, as Fortran writes one too long for its field
 _OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
@@ -55,6 +56,14 @@ _TokenisedLine = tuple[int, list[str], tuple[list[str], str] | None]
 def tokens(line: str) -> list[str]:
     """Return the blank- or comma-separated tokens of a line, quoted strings whole."""
     return TOKEN.findall(line)
+
+
+def row_tokens(line: str) -> list[str]:
+    """Return the `tokens` of a row of a table, in which "2,5" between blanks is one token.
+
+    It is then refused as a number, and does not move the rest of the row into other columns.
+    """
+    return [match[0] for match in ROW_TOKEN.finditer(line)]
 
 
 def unquote(token: str) -> str:

@@ -15,7 +15,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, head_lines
+from fowtio.formats.format import Format, head_lines, head_text, read_head
 from fowtio.formats.text import fixed_width_table, number, number_table, numbers, read_lines
 from model.turbine.linearisation.state_space import RATE, Linearisation
 
@@ -108,13 +108,8 @@ def has_pitch_states(path: Path) -> bool:
 
 
 def _has_dof(path: Path, index: str) -> bool:
-    with path.open(encoding="utf-8", errors="replace") as file:
-        for line in file:
-            if line.startswith("Order of inputs"):
-                return False
-            if f"= {index})" in line:
-                return True
-    return False
+    # ElastoDyn's states come first.
+    return f"= {index})" in head_text(read_head(path)).partition("\nOrder of inputs")[0]
 
 
 def read_linearisation(path: str | Path) -> Linearisation:

@@ -15,7 +15,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, span
+from fowtio.formats.format import Format, head_text, span
 from fowtio.formats.text import number_table, numbers, read_lines
 from model.turbine.aero.performance import RotorTable
 
@@ -178,8 +178,8 @@ def _check_identity(
 
 
 def _recognises(path: Path, head: bytes) -> bool:
-    low = head.lower()
-    return b"pitch angle vector" in low and b"tsr vector" in low
+    low = head_text(head).lower()
+    return "pitch angle vector" in low and "tsr vector" in low
 
 
 def _describe(table: RotorTable) -> list[tuple[str, str]]:

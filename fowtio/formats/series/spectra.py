@@ -200,7 +200,11 @@ def _describe(table: Columns) -> list[tuple[str, str]]:
         kind = "PSDs" if _PSD.fullmatch(unit) else "RAOs" if _RAO.fullmatch(unit) else "not used"
         kinds.setdefault(kind, []).append(f"{name} ({unit or 'no unit'})")
     frequencies = f"{len(omega)}, {span(omega / (2 * np.pi), 'Hz')}"
-    return [("frequencies", frequencies), *((k, ", ".join(v)) for k, v in kinds.items())]
+    return [
+        ("frequencies", frequencies),
+        *((k, ", ".join(v)) for k, v in kinds.items()),
+        *table.reading,
+    ]
 
 
 def _recognises(path: Path, head: bytes) -> bool:

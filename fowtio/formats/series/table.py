@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -14,6 +15,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.csv_file import as_cell
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
+from fowtio.formats.tables.cells import CODES, missing_codes
 from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, distinct_names, series_format
 from fowtio.formats.units import channel_unit
 
@@ -22,13 +24,17 @@ _METOCEAN_STEP = 60.0  # s; tables with longer steps hold sea states
 _COMPACT_DATE = 1e7  # larger times without a unit are dates, such as 20200131
 
 
-def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSeries:
+def table_series(
+    table: Columns, time: str = "", seconds: float = 0.0, codes: Sequence[float] = CODES
+) -> TimeSeries:
     """Return the columns of a table over its time column, with missing values interpolated.
 
     Parameters
     ----------
     time, seconds
         Name of the time column and its factor to seconds. By default both follow from the headings.
+    codes : sequence of float
+        Numbers that may stand for a missing value.
 
     Raises
     ------
@@ -47,6 +53,8 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
     channels = [
         k for k in range(len(table.names)) if k != index and not np.isnan(values[:, k]).all()
     ]
+    if timeless := len(table.values) - len(values):
+        notes.append(f"rows without a time are left out: {timeless}")
     if not channels:
         raise FormatError(table.source, expected="a channel with values", found="none")
     times = values[:, index] * to_seconds
@@ -57,14 +65,14 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
 
     # Loggers mark missing values by special numbers. `_fill` interpolates all gaps in place.
     for name, y in zip(names, data.T, strict=True):
-        if (marked := _sentinels(y)).any():
+        if (marked := missing_codes(y, codes)).any():
             notes.append(f"{y[marked][0]:g} in {name} is read as a missing value")
             y[marked] = np.nan
     gaps_by_column = [_fill(name, times, y) for name, y in zip(names, data.T, strict=True)]
     columns = zip(distinct_names(names, data), gaps_by_column, strict=True)
     gaps = [gap._replace(channel=name) for name, of_column in columns for gap in of_column]
     series = checked_series(table.source, times, data, names, units, table.description)
-    return replace(series, gaps=tuple(gaps), notes=(*notes, *series.notes))
+    return replace(series, gaps=tuple(gaps), notes=(*notes, *series.notes), reading=table.reading)
 
 
 def _default_time_column(table: Columns) -> int:
@@ -98,13 +106,6 @@ def _check_one_time(table: Columns, index: int) -> None:
             mismatch = f"different times in columns {index + 1} and {k + 1}"
             hint = "Export all channels at the same times"
             raise FormatError(table.source, None, "one time axis", mismatch, hint)
-
-
-def _sentinels(values: np.ndarray) -> np.ndarray:
-    """Return the mask of a data logger's codes for missing values, far outside the signal."""
-    marked = np.isin(np.abs(values), (999.0, 9999.0, 99999.0))
-    rest = values[~marked & ~np.isnan(values)]
-    return marked & (len(rest) > 1 and np.abs(values - rest.mean()) > 3 * np.ptp(rest))
 
 
 def _fill(name: str, time: np.ndarray, values: np.ndarray) -> list[Gap]:

@@ -73,6 +73,10 @@ class RecordFit:
             *fit_alerts(self.fit.model, self.states, self.state_duration, return_period),
             *length_alerts(self.years, return_period),
             *self.assumptions,
+            *(
+                Alert(severity=WARNING, code="hindcast", message=f"{t}.")
+                for t in self.record.omissions
+            ),
             *(() if self.record.report.step else (_ONE_HOUR,)),
         )
 

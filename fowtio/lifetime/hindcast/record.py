@@ -15,6 +15,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError
 from fowtio.formats.metocean.columns import measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
+from fowtio.formats.tables.cells import REMARKS
 from fowtio.lifetime.contours.periods import assumed_period_alert, with_peak_periods
 from fowtio.lifetime.contours.record_fit import describe_report
 from fowtio.lifetime.hindcast.plausibility import doubtful_values, hindcast_alert, storms_in_gaps
@@ -180,6 +181,7 @@ def read_hindcast(
     wind_height = conditions.wind_height or hub_height
     record = read_metocean(path, x_bearing=conditions.x_bearing, wind_height=wind_height)
     alerts = [hindcast_alert(f"{Path(path).name}: {note}.") for note in record.report.notes]
+    alerts += [hindcast_alert(f"{text}.", severity=WARNING) for text in record.omissions]
     alerts += [*_column_alerts(record, conditions), *doubtful_values(record)]
 
     # Extract waves, wind and current. The helpers append their assumptions to `alerts`.
@@ -264,7 +266,7 @@ def _column_alerts(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
     values, columns = record.values, record.report.columns
     readings = (f"{name!r} as {q.replace('_', ' ')} [{unit}]" for q, name, unit, _ in columns)
     yield hindcast_alert(f"The columns are read as follows: {', '.join(readings)}.")
-    if unused := record.report.unused:
+    if unused := [name for name in record.report.unused if not REMARKS.fullmatch(name)]:
         text = f"These columns are not recognised and have no effect: {', '.join(unused)}."
         remedy = "If they describe wind, waves or current, the loads lack them: rename them."
         yield hindcast_alert(text, remedy, WARNING)

@@ -8,10 +8,12 @@ from math import isfinite
 from pathlib import Path
 from typing import Any
 
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import ModelError
+from fowtio.formats.tables.table import read_table
+from fowtio.progress import log
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
-from fowtio.study.load_case_table import table_rows
-from fowtio.study.schemas.schema import Schema, TableSchema, entries, read_table
+from fowtio.study.schemas.schema import Schema, TableSchema, entries
+from fowtio.study.schemas.table_file import NamedColumns, named_columns
 from fowtio.study.study_file import ANCHORS, DIRECTIONS, DesignLimits
 
 BROKEN_LINES = ("none", "governing", "all")
@@ -113,10 +115,20 @@ def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
     FormatError
         The file does not exist or is no table.
     """
-    path = Path(path)
-    if len(rows := table_rows(path)) < 2:
-        raise FormatError(path, expected="headings, and lines with their strength below them")
-    contents = read_table(STRENGTH_FILE, path, rows)
+    columns = strength_columns(Path(path))
+    contents = columns.contents(STRENGTH_FILE)
     specifications = contents.rows("rows", line_specification)
     contents.raise_problems()
+    for text in (*columns.table.omissions(), *columns.notes()):
+        log.warning(f"{path}: {text}.")
     return specifications
+
+
+def strength_columns(path: Path) -> NamedColumns:
+    """Return the cells of a table of line strengths."""
+    known = {column.name.lower(): column for column in entries(LineSpecification)}
+    units = {name: column.kind.unit for name, column in known.items()}
+    table = read_table(path, lambda name: units.get(name.lower()))
+    if not table.lines:
+        raise table.error(None, "headings, and lines with their strength below them", "no rows")
+    return named_columns(table, lambda name: known.get(name.lower()), list(known.values()))

@@ -37,6 +37,8 @@ class Kind:
         Words that are values, though they may stand for "not given" elsewhere.
     path : bool
         Whether a value other than the `options` is a path from the folder of the file.
+    text : bool
+        Whether a value is kept as it is written, even if it looks like a number.
     """
 
     expected: str
@@ -45,6 +47,7 @@ class Kind:
     unit: str = ""
     options: tuple[str, ...] = ()
     path: bool = False
+    text: bool = False
 
 
 def number(
@@ -82,7 +85,9 @@ def number(
         try:
             value = np.inf if infinite and str(written) == "inf" else texts.number(str(written))
         except ValueError:
-            raise ValueError from None  # without a hint, since `expected` says enough
+            # Otherwise there is no hint, since `expected` says enough.
+            hint = "write a decimal point, not a comma" if texts.has_comma(str(written)) else ""
+            raise ValueError(hint) from None
         high_enough = (above is None or value > above) and (minimum is None or value >= minimum)
         if (
             not high_enough
@@ -150,9 +155,12 @@ def _write_files(files: str | Sequence[Path]) -> str:
 
 FILE_SEPARATOR = "; "
 LENGTH = number("m", above=0)
-TEXT = Kind(expected="text", read=lambda written, folder: str(written))
+TEXT = Kind(expected="text", read=lambda written, folder: str(written), text=True)
 WORDS = Kind(
-    expected="words", read=lambda written, folder: tuple(str(written).split()), write=" ".join
+    expected="words",
+    read=lambda written, folder: tuple(str(written).split()),
+    write=" ".join,
+    text=True,
 )
 FLAG = Kind(expected="True or False", read=_read_flag)
 FILE = Kind(

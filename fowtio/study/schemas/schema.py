@@ -14,8 +14,18 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
-from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens, unquote
-from fowtio.formats.text import is_number, read_lines
+from fowtio.formats.openfast.input import (
+    is_comment,
+    is_rule,
+    named_value,
+    row_tokens,
+    tokens,
+    unquote,
+)
+from fowtio.formats.tables.cells import REMARKS, is_value
+from fowtio.formats.text import has_comma, is_number, read_lines
+from fowtio.formats.text import number as read_number
+from fowtio.formats.units import unit_factor
 from fowtio.progress import log
 from fowtio.resources import case_folder
 from fowtio.study.schemas.kinds import Kind, number
@@ -28,7 +38,6 @@ _DASHES = (["-"], ["–"])  # between a name and its description
 _RETIRED = ("directlin",)  # names that files of earlier versions may have
 _OLD_COLUMNS = {"state": "case"}  # and their present names
 _END = re.compile(r"\s*END\W*(of\b.*)?$", re.IGNORECASE)
-_HEADING = re.compile(r"(.*?)\s*(?:[\[(]([^\])]*)[\])])?\s*$")  # name and unit of a column
 
 
 @dataclass(frozen=True)
@@ -162,6 +171,8 @@ class Contents:
         Keys of the values and tables with a problem.
     blank : tuple of str
         Words that stand for the default of a value.
+    sheet : str
+        Of a workbook.
     """
 
     path: Path
@@ -172,6 +183,7 @@ class Contents:
     problems: list[Problem] = field(default_factory=list)
     unsound: set[str] = field(default_factory=set)
     blank: tuple[str, ...] = ("", "-", "default", "none", "unknown")
+    sheet: str = ""
 
     def __getitem__(self, key: str) -> Any:
         return self.values[key]
@@ -179,7 +191,7 @@ class Contents:
     def problem(self, key: str, text: str, line: int | None = None) -> None:
         """Note a problem of a value or table, by default at its line."""
         self.unsound.add(key)
-        problem = Problem(text, self.path, line or self.lines.get(key))
+        problem = Problem(text, self.path, line or self.lines.get(key), self.sheet)
         if problem not in self.problems:
             self.problems.append(problem)
 
@@ -281,56 +293,8 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
             path, 1, expected=f"'--- {schema.title} ---'", found=lines[0], hint=schema.hint
         )
     contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
-    _store_values(schema, contents, scan(schema, lines, contents))
+    store_values(schema, contents, scan(schema, lines, contents))
     return contents
-
-
-def read_table(schema: Schema, path: Path, rows: Sequence[_Line]) -> Contents:
-    """Check and convert a table that has a file of its own, such as a .csv file of load cases.
-
-    Parameters
-    ----------
-    schema : Schema
-        With one table; other values take their defaults.
-    rows : sequence of (int, list of str)
-        Line and cells of the headings and of every row; units may follow the headings in brackets.
-
-    Returns
-    -------
-    Contents
-        The converted rows. If there are problems, CaseError is raised instead.
-    """
-    contents = Contents(path, path.stem)
-    table = next(item for item in schema.items().values() if isinstance(item, TableSchema))
-    known = {c.name.lower(): c for c in table.columns}
-    line, headings = rows[0]
-    names = []
-    for name, unit in (_HEADING.findall(heading)[0] for heading in headings):
-        column = known.get(name.lower())
-        if column is None:
-            all_names = [c.name for c in table.columns]
-            hint = nearest(name, all_names) or f"known are {', '.join(all_names)}"
-            contents.problem(table.key, f"unknown column {name!r}; {hint}", line)
-        elif not _same_unit(unit, column.kind):
-            expected = f"[{column.kind.unit}]" if column.kind.unit else "no unit"
-            text = f"{column.name} is in [{unit}], expected {expected}; convert the column"
-            contents.problem(table.key, text, line)
-        names.append(name if column else "")  # the other columns are checked all the same
-
-    # Store the table in the form that `scan` gives to a table within an input file.
-    table_rows = [(line, names), *rows[1:]]
-    stated_count = None
-    _store_values(schema, contents, {table.name.lower(): (line, (stated_count, table_rows))})
-    contents.raise_problems()
-    return contents
-
-
-def _same_unit(written: str, kind: Kind) -> bool:
-    """Whether the unit in a heading, if there is one, is that of the column."""
-    written = written.strip().lower().replace("°", "deg")
-    if written == "%":
-        return kind.unit == "%" or "per cent" in kind.expected
-    return written in ("", kind.unit.lower()) or (not kind.unit and written == "-")
 
 
 def line_of(pattern: str, text: str) -> int | None:
@@ -360,7 +324,7 @@ def check_mapping(schema: Schema, path: Path, data: Mapping[str, Any], text: str
             given[name] = (line, written)
         else:
             _unknown(schema, contents, name, line)
-    _store_values(schema, contents, given)
+    store_values(schema, contents, given)
     return contents
 
 
@@ -402,16 +366,16 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
         named = named_value(cells)
         value_words, value_name = named or ([], "")
         item = items.get(value_name.lower()) if named else None
-        written: Any = " ".join(map(unquote, value_words))
+        written: Any = " ".join(map(unquoted, value_words)).strip()
 
         # A table begins with a line that gives its number of rows, or directly with its headings.
         rows = []
         if isinstance(item, TableSchema):
-            rows = list(_table_lines(lines, line, items))
+            rows = list(_table_lines(contents.path, lines, line, items))
             written = (written or None, rows)
         elif table := _headed_table(schema, tokens(without_comment(text))):
             item = table
-            rows = list(_table_lines(lines, line - 1, items))
+            rows = list(_table_lines(contents.path, lines, line - 1, items))
             written = (None, rows)
 
         if item is not None:
@@ -458,7 +422,12 @@ def without_comment(line: str) -> str:
     return line[: next((mark.start() for mark in marks), None)]
 
 
-def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
+def unquoted(token: str) -> str:
+    """Return the text of a token. Within quotation marks, two of them stand for one."""
+    return token[1:-1].replace('""', '"') if re.fullmatch('".*"', token) else unquote(token)
+
+
+def _table_lines(path: Path, lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
     """Yield the line number and the cells of each line of a table, beginning with its headings.
 
     The table ends at a rule of dashes, at END, or at a line "value Name" with one of the `names`,
@@ -466,9 +435,12 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_
     """
     width = 0  # number of headings; 0 until their line is read
     for i in range(start, len(lines)):
-        if is_comment(lines[i]) or not lines[i].strip():
+        cells = row_tokens(without_comment(lines[i]))
+        if width and len(cells) == width and re.fullmatch(r"#\d+\w?", cells[0]):
+            advice = f'If it is a row, write "{cells[0]}"; otherwise put a blank after the #'
+            log.warning(f"{path}, line {i + 1} is left out as a comment. {advice}.")
+        if is_comment(lines[i]) or not cells:
             continue
-        cells = tokens(without_comment(lines[i]))
         named = named_value(cells)
         # Older files may have any words after END, directly below the rows that they count.
         if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):
@@ -485,10 +457,10 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_
             if has_description or isinstance(item, TableSchema) or not fits_table:
                 return
         width = width or len(cells)
-        yield i + 1, cells
+        yield i + 1, list(map(unquoted, cells))
 
 
-def _store_values(
+def store_values(
     schema: Schema, contents: Contents, given: Mapping[str, tuple[int | None, Any]]
 ) -> None:
     """Add the values of a file, checked and converted, to its contents.
@@ -541,7 +513,8 @@ def _value(item: Value, contents: Contents, key: str, line: int | None, written:
 
 def split_table(lines: Sequence[_Line]) -> tuple[Sequence[_Line], Sequence[_Line]]:
     """The lines of a table's column names and optional units, and those of its rows."""
-    has_units = len(lines) > 1 and lines[1][1][0].startswith("(")
+    second = lines[1][1] if len(lines) > 1 else [""]
+    has_units = second[0].startswith(("(", "[")) and not any(map(is_number, second))
     first = 2 if has_units else 1
     return lines[:first], lines[first:]
 
@@ -568,21 +541,61 @@ def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any
     columns = _columns(table, contents, header, header_line) if rows else []
     if not columns:
         return
+    factors = _unit_factors(contents, columns, heading)
     for row_line, cells in rows:
-        if len(cells) < len(header):
-            words = f"a row of {len(cells)} values under {len(header)} columns; write - for none"
-            contents.problem(table.key, words, row_line)
+        if not _has_width(table, contents, cells, len(header), row_line):
             continue
         problems_before = len(contents.problems)
         row = {}
         for column, index in columns:
-            cell = unquote(cells[index]) if index < len(header) else None
+            cell = cells[index] if index < len(header) else None
+            cell = cell.strip() if cell and not column.kind.text else cell
+            if index in factors and cell and is_number(cell):
+                cell = repr(read_number(cell) * factors[index])
             row[column.key] = _value(column, contents, table.key, row_line, cell)
             if not _is_blank(column, contents, cell):
                 # This tells a value that the user has written from an equal default.
                 contents.cells.add((row_line, column.key))
         if len(contents.problems) == problems_before:
             yield row | {"line": row_line}
+
+
+def _has_width(
+    table: TableSchema, contents: Contents, cells: Sequence[str], width: int, line: int
+) -> bool:
+    """Return whether a row has one value for each column. Words may follow as a remark."""
+    text = f"a row of {len(cells)} values under {width} columns"
+    if len(cells) < width:
+        advice = "write decimal points" if any(map(has_comma, cells)) else "write - for none"
+        contents.problem(table.key, f"{text}; {advice}", line)
+        return False
+    first, *others = cells[width:] or ["#"]
+    if first.startswith(("#", "%")) or ([first] in _DASHES and others):
+        return True
+    advice = "put a name with blanks in quotation marks, and ! before a remark"
+    if is_value(first) or first.lower() in contents.blank:
+        contents.problem(table.key, f"{text}; {advice}", line)
+        return False
+    log.warning(f"{contents.path}, line {line}: {' '.join(cells[width:])!r} is ignored; {advice}.")
+    return True
+
+
+def _unit_factors(
+    contents: Contents, columns: Sequence[tuple[Value, int]], heading: Sequence[_Line]
+) -> dict[int, float]:
+    """Return the factors, by index, of the columns for which the line of units has another unit."""
+    (_, names), (line, units) = heading[0], heading[-1]
+    factors = {}
+    for column, index in columns if len(heading) > 1 and len(units) == len(names) else ():
+        unit = units[index].strip("()[]") if index < len(units) else ""
+        if not column.kind.unit or unit in ("", "-", column.kind.unit):
+            continue
+        if (factor := unit_factor(unit, column.kind.unit)) is None:
+            text = f"{column.name} is read in {column.kind.unit}, and not in {unit}"
+            log.warning(f"{contents.path}, line {line}: {text}. Check the line of units.")
+        elif factor != 1:
+            factors[index] = factor
+    return factors
 
 
 def _column_name(written: str) -> str:
@@ -604,12 +617,18 @@ def _columns(
     missing = [c for name, c in columns.items() if name not in indices]
     unknown = [name for name in header if _column_name(name) not in columns]
 
+    if len(indices) < len(header):
+        contents.problem(table.key, f"table {table.title} has a column twice; delete one", line)
+        return []
+
     # Unless the table takes further columns, a name that resembles a missing one is a misspelling.
     if not table.user_column_kind:
         for name in unknown:
             if hint := nearest(name, [c.name for c in missing]):
                 contents.problem(table.key, f"unknown column {name}; {hint}", line)
                 return []
+            if not REMARKS.fullmatch(name):
+                log.warning(f"{contents.path}, line {line}: the unknown column {name} is ignored.")
     if names := [c.name for c in missing if c.default is REQUIRED]:
         text = f"table {table.title} has no column {', '.join(names)}"
         contents.problem(table.key, text, line)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.formats.openfast.input import TOKEN, is_rule, unquote
+from fowtio.formats.openfast.input import ROW_TOKEN, is_rule
 from fowtio.formats.text import is_number, read_lines
 from fowtio.study.schemas.kinds import FILE_SEPARATOR
 from fowtio.study.schemas.schema import (
@@ -19,6 +20,9 @@ from fowtio.study.schemas.schema import (
     split_table,
     without_comment,
 )
+
+# Other texts would be split, or taken for a comment, a rule, a line of units or the end.
+_PLAIN = re.compile(r"""(?![#%(\[]|[-=*]{3}|(?i:END))[^\s,!"']+""")
 
 
 def text_by_schema(schema: Schema, title: str, values: Mapping[str, Any]) -> str:
@@ -90,7 +94,7 @@ class EditedFile:
             for column in (c for c in item.columns if c.name.lower() in header):
                 index = header.index(column.name.lower())
                 for row_line, cells in rows:
-                    rebase_paths(column, row_line, index, unquote(cells[index]))
+                    rebase_paths(column, row_line, index, cells[index])
 
     def set_column(self, table: str, column: str, cells: Mapping[int, str]) -> None:
         """Set the cells of all rows, by line number; a missing column is added."""
@@ -104,7 +108,7 @@ class EditedFile:
         headings = zip(heading_lines, (column, "(-)"), strict=False)
         for line, text in (*headings, *cells.items()):
             old = self._lines[line - 1]
-            old_cells = list(TOKEN.finditer(without_comment(old)))[: len(column_names)]
+            old_cells = list(ROW_TOKEN.finditer(without_comment(old)))[: len(column_names)]
             end = old_cells[-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
@@ -167,7 +171,7 @@ class EditedFile:
 
     def _set(self, line: int, index: int, text: str) -> None:
         old = self._lines[line - 1]
-        start, end = list(TOKEN.finditer(without_comment(old)))[index].span()
+        start, end = list(ROW_TOKEN.finditer(without_comment(old)))[index].span()
         self._lines[line - 1] = old[:start] + text + old[end:]
 
 
@@ -179,7 +183,9 @@ def _written(item: Value, value: Any, blank: str, *, quote: bool) -> str:
     """Text of a value, in quotation marks where they are needed."""
     text = blank if value is None else item.kind.write(value)
     bare = not isinstance(value, (str, tuple)) and not (quote and value is None)
-    return text if not {" ", ",", "!"} & set(text) and (bare or not quote) else f'"{text}"'
+    if _PLAIN.fullmatch(text) and (bare or not quote):
+        return text
+    return '"' + text.replace('"', '""') + '"'
 
 
 def _table(table: TableSchema, rows: Sequence[Mapping[str, Any]]) -> list[str]:

@@ -7,8 +7,8 @@ import pandas as pd
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.metocean.columns import KNOT
 from fowtio.formats.metocean.record import read_metocean
+from fowtio.formats.units import KNOT
 from tests.support.metocean_samples import HEIGHT, PERIOD, SPEED, TIME, N, frame
 from validation.tools.third_party import SHARED
 

@@ -21,7 +21,7 @@ _COMMANDS = [input_name(column)[0] for column in COMMANDS]  # with the mode
 
 def read_input_table(path: str | Path) -> TimeSeries:
     """Read delimited text or a workbook. Unlike those of a record, its rows may be far apart."""
-    table = table_series(read_columns(path))
+    table = table_series(read_columns(path), codes=())  # the values are not measured
     for note in table.notes:
         log.warning(f"{path}: {note}")
     return table

@@ -1,0 +1,1 @@
+"""The reader of all tables that users write: delimited text and workbooks."""

@@ -1,0 +1,323 @@
+"""A table with headings, units, cells and their places, from a text file or a workbook."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from textwrap import shorten
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.csv_file import from_cell
+from fowtio.formats.format import head_lines
+from fowtio.formats.tables.cells import UNSTORED, ambiguous_number, is_value, split
+from fowtio.formats.tables.layout import (
+    COMMENT,
+    REMARK,
+    SAMPLE,
+    SEPARATORS,
+    Layout,
+    by_headings,
+    by_numbers,
+)
+from fowtio.formats.tables.sheets import Sheet, is_workbook, text_sheet, workbook_sheets
+from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
+from model.reuse import cached_property
+
+_DECIMAL_COMMA = re.compile(r"^([-+]?\d*),(?=\d+(?:[eEdD][-+]?\d+| ?%)?$)", re.MULTILINE)
+_TWO_NUMBERS = re.compile(r"\d[\s,;|]+[-+.]?\d")
+_NO_NAME = re.compile(r"\d[\d\W]*")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Table:
+    """The cells of a table. Its rows are split when they are first needed.
+
+    Attributes
+    ----------
+    headings, names, units : tuple of str
+        For each column, the heading as written, the same without its unit, and the unit.
+    lines : list of int
+        The line of each row, counted from 1.
+    other_sheets : tuple of Table
+        The beginnings of similar tables in the workbook, which are not read.
+    unused_sheets : tuple of Sheet
+        Its remaining sheets.
+    """
+
+    sheet: Sheet
+    layout: Layout
+    headings: tuple[str, ...]
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    lines: list[int]
+    other_sheets: tuple[Table, ...] = ()
+    unused_sheets: tuple[Sheet, ...] = ()
+
+    def error(self, line: int | None, expected: str, found: str, hint: str = "") -> FormatError:
+        """Return an error at a line, by default at the headings."""
+        line = line or self.layout.heading + 1
+        return FormatError(self.sheet.path, line, expected, found, hint, sheet=self.sheet.name)
+
+    def row(self, line: int) -> list[str]:
+        """Return the cells of any line of the sheet."""
+        return split(self.sheet.lines[line - 1], self.layout.separator)
+
+    def columns(self, *, whole_rows: bool = True) -> list[Sequence[str]]:
+        """Return the cells of each column. Unless rows must be whole, they may lack empty cells."""
+        rows, width = list(map(self.row, self.lines)), len(self.headings)
+        widths = set(map(len, rows))
+        for line, row in zip(self.lines, rows, strict=True) if widths != {width} else ():
+            # A decimal comma moves the cells to the right, and the last one may be an empty one.
+            is_shifted = self.layout.separator == "," and len(row) > max(width, min(widths))
+            is_long = any(row[width - 1 if is_shifted else width :])
+            if is_long or (whole_rows and len(row) < width):
+                hint = "Write decimal points, and put a text with commas in quotation marks"
+                found = self.sheet.lines[line - 1]
+                raise self.error(line, f"{width} columns", found, hint if is_long else "")
+            row[:] = (row + [""] * width)[:width]
+        return list(zip(*rows, strict=True)) or [()] * width
+
+    def decimals(
+        self, columns: Sequence[Sequence[str]], lines: Sequence[int] = (), *, small: bool = False
+    ) -> list[list[str]]:
+        """Return columns of numbers with decimal points. Other cells stay as they are.
+
+        `lines` are those of their rows, if not the table's. Numbers that are known to be `small`
+        have no separators of thousands.
+
+        Raises
+        ------
+        FormatError
+            A number may have a separator of thousands, or a formula has no value.
+        """
+        texts = ["\n".join(cells).replace("\N{MINUS SIGN}", "-") for cells in columns]
+        cells = "\n".join(texts)
+        usual_sign = "," if self.layout.separator == ";" else "."
+        # A workbook writes its numbers with points, so only its texts can be ambiguous.
+        doubtful = cells.replace(".", "..") if self.sheet.name else cells
+        if ambiguous := not small and ambiguous_number(doubtful, usual_sign):
+            plain, decimal = re.sub("[.,]", "", ambiguous, count=1), ambiguous + "0"
+            hint = f"Save the table without thousands separators: write {plain} or {decimal}"
+            expected = "one decimal sign throughout, and no separator of thousands"
+            raise self.error(
+                _line_of(ambiguous, columns, lines or self.lines), expected, ambiguous, hint
+            )
+        self.require_values(columns, lines)
+        return [
+            (_DECIMAL_COMMA.sub(r"\1.", text) if "," in text else text).split("\n")[: len(column)]
+            for text, column in zip(texts, columns, strict=True)
+        ]
+
+    def require_values(self, columns: Sequence[Sequence[str]], lines: Sequence[int] = ()) -> None:
+        """Raise FormatError if some columns have a formula without a stored value."""
+        if self.sheet.name and (line := _line_of(UNSTORED, columns, lines or self.lines)):
+            hint = "Open the workbook in a spreadsheet program and save it, or write the value"
+            raise self.error(line, "a value", "a formula without a stored value", hint)
+
+    def plain_numbers(self) -> np.ndarray | None:
+        """Return all cells (rows, columns) quickly, if they are plain numbers. Else return None."""
+        rows = [self.sheet.lines[line - 1] for line in self.lines]
+        separator = self.layout.separator
+        sample = [cell for line in self.lines[:SAMPLE] for cell in self.row(line)]
+        if ambiguous_number("\n".join(sample), "," if separator == ";" else "."):
+            return None
+        if separator != "," and not any("." in row for row in rows):
+            rows = [row.replace(",", ".") for row in rows]
+        with suppress(ValueError):
+            values = np.loadtxt(
+                rows, delimiter=separator.strip(" ") or None, comments=None, ndmin=2
+            )
+            if values.shape[1] == len(self.headings) and not np.isinf(values).any():
+                return values
+        return None
+
+    @property
+    def title(self) -> str:
+        """The words above the headings."""
+        above = self.sheet.lines[: self.layout.heading]
+        return " ".join(word for line in above for word in line.strip("#;,").split())
+
+    @cached_property
+    def left_out(self) -> list[int]:
+        """The lines with comments and remarks, from the first row on."""
+        start = self.layout.rows[0] + 1 if self.layout.rows else len(self.sheet.lines) + 1
+        others = np.setdiff1d(np.arange(start, len(self.sheet.lines) + 1), self.lines, True)
+        return [line for line in others.tolist() if any(self.row(line))]
+
+    def omissions(self) -> list[str]:
+        """Return what is not read although it looks like data, and what to do about it."""
+        texts = []
+        if others := [repr(table.sheet.name) for table in self.other_sheets]:
+            texts.append(
+                f"only the sheet {self.sheet.name!r} is read, and not {listed(others)}. To use"
+                " another sheet, copy its rows into this one; hide it if it does not matter"
+            )
+        rows = [k for k in self.left_out if _is_struck_out(self.row(k), len(self.headings))]
+        if rows:
+            texts.append(
+                f"the rows in lines {listed(rows)} are left out as comments. Put a name with # in"
+                " quotation marks, or confirm a comment by a blank after the #"
+            )
+        return texts
+
+    def notes(self) -> list[str]:
+        """Return what else is not read, and what is assumed."""
+        sheets = [f"{s.name!r}{' (hidden)' if s.is_hidden else ''}" for s in self.unused_sheets]
+        found: dict[str, Collection[object]] = {
+            "these sheets are not read": sheets,
+            "these lines are left out as comments or remarks": self.left_out,
+            "the value of merged cells holds for each of them": self.sheet.merged,
+        }
+        return [f"{text}: {listed(items)}" for text, items in found.items() if items]
+
+    def describe(self, meanings: dict[int, str], rows: int | None = None) -> list[tuple[str, str]]:
+        """Return labels and texts on how the table is read.
+
+        `meanings` are those of the used columns, and `rows` the number of used rows, if not all.
+        """
+        rows = len(self.lines) if rows is None else rows
+        used, unused = [], []
+        for k, (name, unit) in enumerate(zip(self.names, self.units, strict=True)):
+            if k in meanings:
+                meaning = "" if meanings[k] in ("", name) else f" as {meanings[k]}"
+                used.append(f"{name or k + 1}{f' [{unit}]' if unit else ''}{meaning}")
+            elif name:
+                unused.append(name)
+        return [
+            *([("sheet", self.sheet.name)] if self.sheet.name else []),
+            ("columns", listed(used, 1000)),
+            *([("unused columns", listed(unused, 1000))] if unused else []),
+            ("table rows", f"{rows} used, {len(self.lines) + len(self.left_out) - rows} left out"),
+        ]
+
+
+def listed(items: Collection[object], width: int = 120) -> str:
+    """Return the first of some items, with commas between them."""
+    return shorten(", ".join(map(str, items)), width, placeholder=" …")
+
+
+def _line_of(cell: str, columns: Sequence[Sequence[str]], lines: Sequence[int]) -> int | None:
+    return min((lines[cells.index(cell)] for cells in columns if cell in cells), default=None)
+
+
+def _is_struck_out(cells: list[str], width: int) -> bool:
+    """Return whether a comment is a whole row, and may begin with a name such as #A."""
+    return len(cells) == width > 1 and bool(re.match(r"[#%!]\w", cells[0])) and any(cells[1:])
+
+
+def read_table(
+    path: Path,
+    unit_of: UnitOf | None = None,
+    *,
+    sheet: str = "",
+    head: bytes | None = None,
+    is_wanted: Callable[[Table], bool] = lambda table: table.layout.known > 1,
+) -> Table:
+    """Read the table of a text file or a workbook.
+
+    Parameters
+    ----------
+    unit_of : callable, optional
+        Knows the names of the columns. The table is then on the first visible sheet that has any.
+        Otherwise the table consists of numbers under any headings, and is on the longest sheet.
+    sheet : str
+        Name of the sheet, in place of that choice.
+    head : bytes, optional
+        The first bytes of the file, if the first rows are enough.
+    is_wanted : callable
+        Tells the tables of a workbook from notes that mention a name of a column.
+
+    Raises
+    ------
+    FormatError
+        The file cannot be read, or has no such table or sheet.
+    """
+    if not is_workbook(path):
+        # The last line of the head may be cut short.
+        lines = None if head is None else head_lines(head)[:-1]
+        return _required(path, table_of(text_sheet(path, lines), unit_of))
+
+    sheets = workbook_sheets(path, max_rows=SAMPLE)
+    if sheet and sheet not in (names := [each.name for each in sheets]):
+        raise FormatError(path, expected=f"a sheet {sheet!r}", found=", ".join(names))
+    offered = [each for each in sheets if (each.name == sheet if sheet else not each.is_hidden)]
+    tables = [table for each in offered if (table := table_of(each, unit_of))]
+
+    def rank(table: Table) -> tuple[bool, bool]:
+        return is_wanted(table), any(any(map(is_value, table.row(k))) for k in table.lines)
+
+    best = max(map(rank, tables), default=None)
+    tables = [table for table in tables if rank(table) == best]
+    if unit_of is None:
+        tables.sort(key=lambda table: -table.sheet.length)
+    name = next((each.name for each in (*(t.sheet for t in tables), *offered)), None)
+    table = next(iter(tables), None)
+    if name and head is None:
+        table = table_of(workbook_sheets(path, name)[0], unit_of)
+    unused = [] if sheet else [s for s in sheets if all(s is not t.sheet for t in tables)]
+    return replace(_required(path, table), other_sheets=(*tables[1:],), unused_sheets=(*unused,))
+
+
+def _required(path: Path, table: Table | None) -> Table:
+    if table is None:
+        raise FormatError(path, expected="rows below the headings, of two or more numbers each")
+    return table
+
+
+def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> Table | None:
+    """Return the table in a sheet, if it has one; see `read_table`."""
+    separators = ("\t",) if sheet.name else SEPARATORS
+    layout = unit_of and by_headings(sheet.lines, unit_of, separators)
+    layout = layout or by_numbers(sheet.lines, separators)
+    if layout is None:
+        return None
+    headings = tuple(" ".join(from_cell(heading).split()) for heading in layout.headings)
+    pairs = [split_unit(h, unit_of) if unit_of else split_unit(h) for h in headings]
+    table = Table(
+        sheet=sheet,
+        layout=layout,
+        headings=headings,
+        names=tuple(name for name, _ in pairs),
+        units=tuple(unit for _, unit in pairs),
+        lines=_data_lines(sheet.lines, layout),
+    )
+    return _with_row_of_units(table)
+
+
+def _with_row_of_units(table: Table) -> Table:
+    """Return a table with the units of their own line; raise FormatError for a contradiction."""
+    names, units = list(table.names), list(table.units)
+    for k, unit in enumerate(table.layout.units):
+        # A heading may be merged with the cell below it.
+        if unit in ("", table.headings[k]) or (units[k] and not unit.strip("-")):
+            continue
+        if is_unit(unit) and is_unit(units[k]) and unit_factor(unit, units[k]) != 1:
+            raise table.error(None, f"one unit for {names[k]}", f"{units[k]} and {unit}")
+        names[k], units[k] = names[k] if is_unit(units[k]) else table.headings[k], unit
+    return replace(table, names=tuple(names), units=tuple(units))
+
+
+def _data_lines(lines: Sequence[str], layout: Layout) -> list[int]:
+    """Return the lines of the rows, without empty ones, comments, and words in a single cell."""
+    separator, width = layout.separator, len(layout.headings)
+    doubtful = [k for k in layout.rows if not lines[k][:1].isdigit()]
+    # "#2" is a name among names, but the comment of a row among numbers or dates.
+    first_cells = [split(lines[k], separator)[:1] for k in layout.rows[:SAMPLE]]
+    has_names = layout.known and not any(_NO_NAME.fullmatch("".join(c)) for c in first_cells)
+
+    def is_row(line: str) -> bool:
+        if line.startswith(COMMENT):
+            is_name = has_names and re.match(r"#\d|[%!]", line)
+            return bool(is_name) and len(split(line, separator)) >= width
+        if _TWO_NUMBERS.search(line):
+            return True
+        filled = list(filter(None, split(line, separator)))
+        return len(filled) > 1 or any(width == 1 or not REMARK.match(cell) for cell in filled)
+
+    remarks = {k for k in doubtful if not is_row(lines[k])}
+    return [k + 1 for k in layout.rows if k not in remarks]

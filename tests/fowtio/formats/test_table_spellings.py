@@ -1,0 +1,424 @@
+"""Every spelling of every kind of table, as text and as a workbook, gives the clean result."""
+
+import csv
+import io
+import re
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+
+import numpy as np
+import openpyxl
+import pytest
+import xlsxwriter
+
+import fowtio
+from fowtio.cli.inspection import inspection_document
+from fowtio.errors import FowtioError
+from fowtio.formats.metocean.record import metocean_problems, read_metocean
+from fowtio.lifetime.moorings.settings import read_line_strength
+from fowtio.lifetime.sources import read_cases
+
+KNOT, FOOT = 1852 / 3600, 0.3048
+START = datetime(2020, 3, 13, 22)
+
+
+def load_cases(path):
+    cases = read_cases([path], 100.0)
+    seas = [(case.sea.significant_height, case.sea.peak_period) for case in cases]
+    values = [(c.wind_speed, *sea, c.hours, c.safety) for c, sea in zip(cases, seas, strict=True)]
+    return values, [alert.message for alert in cases.alerts]
+
+
+def strengths(path):
+    rows = read_line_strength(path)
+    return [(*map(int, r.lines), r.diameter, r.breaking_load, r.fatigue_factor) for r in rows], []
+
+
+def hindcast(path):
+    record = read_metocean(path)
+    assert len(read_cases([path], 100.0)) == len(record.complete())
+    hours = (record.time - np.datetime64(START)) / np.timedelta64(1, "h")
+    values = np.column_stack([hours, *record.values.values()])
+    return values, [*record.report.notes, *metocean_problems(record)]
+
+
+def series(path):
+    found = fowtio.read(path)
+    assert found.units[:2] == ("ft", "kN")
+    return np.column_stack([found.time, found.data[:, :2]]), found.notes
+
+
+@dataclass(frozen=True)
+class Kind:
+    """A clean table and its values in SI. Its last column is one of numbers above 1000."""
+
+    read: object
+    names: list
+    units: list
+    rows: list
+    expected: list
+
+
+KINDS = {
+    "load cases": Kind(
+        load_cases,
+        ["Name", "WindSpeed", "Hs", "Tp", "Safety", "Hours"],
+        ["", "kn", "ft", "s", "", "h"],
+        [["low", 20, 2.5, 9, 1.35, 1700], ["high", 30, 10, 12.5, 1.35, 1700]],
+        [(20 * KNOT, 2.5 * FOOT, 9, 1700, 1.35), (30 * KNOT, 10 * FOOT, 12.5, 1700, 1.35)],
+    ),
+    "scatter matrix": Kind(
+        load_cases,
+        ["Hs [ft] / Tp U=8", "5-7", "7-9"],
+        [],
+        [["0-2", 0.5, 1700], ["2-4", 599.5, 1700]],
+        [
+            (8, height * FOOT, period, 8766 * count / 4000, 1)
+            for height, period, count in ((1, 6, 0.5), (1, 8, 1700), (3, 6, 599.5), (3, 8, 1700))
+        ],
+    ),
+    "strengths": Kind(
+        strengths,
+        ["Lines", "Component", "Diameter", "DFF", "MBL"],
+        ["", "", "mm", "", "kN"],
+        [["1 2", "studless_chain", 84.5, 10, 1700], ["3 4", "polyester", 160, 2.5, 1700]],
+        [(1, 2, 0.0845, 1.7e6, 10), (3, 4, 0.16, 1.7e6, 2.5)],
+    ),
+    "hindcast": Kind(
+        hindcast,
+        ["time", "wind speed", "wave height", "Tp", "pressure"],
+        ["", "knots", "ft", "s", "hPa"],
+        [[START + timedelta(hours=k), 20 + k, 2.5, 9.5, 1700] for k in range(4)],
+        [(k, (20 + k) * KNOT, 2.5 * FOOT, 9.5) for k in range(4)],
+    ),
+    "time series": Kind(
+        series,
+        ["Time", "Surge", "Tension"],
+        ["s", "ft", "kN"],
+        [[0.5 * k, k - 1.5, 1700] for k in range(4)],
+        [(0.5 * k, k - 1.5, 1700) for k in range(4)],
+    ),
+}
+
+
+def headed(kind, form="{} ({})"):
+    pairs = zip(kind.names, kind.units or [""] * 9, strict=False)
+    return [[form.format(n, u) if u else n for n, u in pairs], *map(list, kind.rows)]
+
+
+def unit_row(kind, form="{}"):
+    return [form.format(unit or "-") for unit in kind.units]
+
+
+def with_column(rows, heading, cell):
+    return [[*rows[0], heading], *([*row, cell] for row in rows[1:])]
+
+
+def remarks(kind, cell):
+    return with_column(headed(kind), "Remarks", cell)
+
+
+LAYOUTS = {
+    "clean": headed,
+    "title rows": lambda k: [["Wind, waves; Hs and Tp"], ["Depth", 200], [], *headed(k)],
+    "empty rows": lambda k: [[], *headed(k)[:2], [], *headed(k)[2:], [], []],
+    "empty first column": lambda k: [["", *row] for row in headed(k)],
+    "closing remark": lambda k: [*headed(k), [], ["Küste – 5 € for the data"]],
+    "remarks": lambda k: remarks(k, "see note"),
+    "quoted separators": lambda k: remarks(k, 'buoy 3, "north"; 2 m|s'),
+    "line break in a cell": lambda k: remarks(k, "first\nsecond"),
+    "wrapped headings": lambda k: headed(k, "{}\n[{}]"),
+    "capitals": lambda k: headed(replace(k, names=[name.upper() for name in k.names])),
+    "units after a slash": lambda k: headed(k, "{} / {}"),
+    "units below": lambda k: [k.names, unit_row(k), *k.rows],
+    "units in brackets below": lambda k: [k.names, unit_row(k, "[{}]"), *k.rows],
+    "units above": lambda k: [unit_row(k), k.names, *k.rows],
+    "a unit with a digit": lambda k: [
+        [*k.names, "Remarks"], [*unit_row(k), "kg/m3"], *([*row, "x"] for row in k.rows)
+    ],
+    "units without brackets": lambda k: headed(k, "{} {}"),
+    "units in the name": lambda k: headed(k, "{}_{}"),
+}  # fmt: skip
+FILES = {
+    "csv": {},
+    "semicolons": {"separator": ";"},
+    "semicolons, decimal commas": {"separator": ";", "decimal": ","},
+    "tabs, decimal commas": {"separator": "\t", "decimal": ","},
+    "quoted decimal commas": {"decimal": ","},
+    "all quoted": {"quoting": csv.QUOTE_ALL},
+    "byte-order mark": {"encoding": "utf-8-sig"},
+    "UTF-16": {"encoding": "utf-16", "separator": "\t"},
+    "Windows-1252": {"encoding": "cp1252"},
+    "workbook": {"workbook": True},
+}
+
+
+def book_of(**sheets):
+    book = openpyxl.Workbook()
+    book.remove(book.active)
+    for name, rows in sheets.items():
+        sheet = book.create_sheet(name)
+        for row in rows:
+            sheet.append([None if cell == "" else cell for cell in row])
+    return book
+
+
+def saved(folder, book):
+    book.save(folder / "table.xlsx")
+    return folder / "table.xlsx"
+
+
+def written(folder, rows, separator=",", decimal=".", encoding="utf-8", workbook=False, **options):
+    """Write rows as a spreadsheet does, which fills them to one width."""
+    if workbook:
+        return saved(folder, book_of(data=rows))
+    width = max(map(len, rows))
+    text = io.StringIO()
+    csv.writer(text, delimiter=separator, **options).writerows(
+        [str(c).replace(".", decimal) if isinstance(c, float) else c for c in row]
+        + [""] * (width - len(row))
+        for row in rows
+    )
+    (folder / "table.csv").write_bytes(text.getvalue().encode(encoding))
+    return folder / "table.csv"
+
+
+def check(kind, path):
+    values, messages = kind.read(path)
+    np.testing.assert_allclose(values, kind.expected, rtol=1e-12)
+    return " ".join(messages)
+
+
+def applies(kind, layout):
+    """A scatter matrix has its units in its corner."""
+    return bool(KINDS[kind].units) or "unit" not in layout
+
+
+@pytest.mark.parametrize(
+    ("kind", "layout"), [(k, layout) for k in KINDS for layout in LAYOUTS if applies(k, layout)]
+)
+def test_a_spelling_gives_the_clean_result_in_every_file(tmp_path, kind, layout, subtests):
+    for name, options in FILES.items():
+        with subtests.test(name):
+            check(KINDS[kind], written(tmp_path, LAYOUTS[layout](KINDS[kind]), **options))
+
+
+each_kind = pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
+of_loads = pytest.mark.parametrize("kind", [k for k in KINDS if k != "hindcast"])
+
+
+@of_loads
+@pytest.mark.parametrize(
+    ("number", "options"),
+    [
+        ("1.700", {"separator": ";", "decimal": ","}),
+        ("1.700", {"separator": "\t", "decimal": ","}),
+        ("1,700", {"separator": "\t"}),
+        ("1,700", {}),
+        ("1,700", {"workbook": True}),
+        ("1.700,0", {"separator": ";", "decimal": ","}),
+    ],
+)
+def test_a_separator_of_thousands_is_not_guessed(tmp_path, kind, number, options):
+    rows = headed(KINDS[kind])
+    rows[2][-1] = number
+    with pytest.raises(FowtioError, match=f"line 3: .*no separator of thousands, found '{number}'"):
+        KINDS[kind].read(written(tmp_path, rows, **options))
+
+
+def test_whole_numbers_with_semicolons_do_not_show_the_decimal_sign(tmp_path):
+    rows = [["WindSpeed", "Hs", "Tp", "DLC", "Hours"], [8, 2, 9, "1.2", "1.700"]]
+    with pytest.raises(FowtioError, match="thousands"):
+        load_cases(written(tmp_path, rows, separator=";"))
+    rows[1][1] = 2.5
+    assert load_cases(written(tmp_path, rows, separator=";"))[0] == [(8, 2.5, 9, 1.7, 1)]
+
+
+@each_kind
+def test_a_surplus_value_is_refused_with_its_line(tmp_path, kind):
+    path = written(tmp_path, headed(kind))
+    lines = path.read_text().splitlines()
+    lines[2] = lines[2].replace(".5", ",5", 1)
+    path.write_text("\n".join(lines))
+    with pytest.raises(FowtioError, match="line 3"):
+        kind.read(path)
+
+
+@each_kind
+def test_hidden_sheets_and_notes_are_passed_over_and_named(tmp_path, kind, caplog):
+    old = [[*row[:-1], 1] for row in headed(kind)[1:]]
+    notes = [["Hs", "significant wave height"], ["Tp", "peak period"], ["Lines", "MBL"]]
+    book = book_of(old=[headed(kind)[0], *old, *old], notes=notes, data=headed(kind))
+    book["old"].sheet_state = "hidden"
+    assert "'old' (hidden), 'notes'" in check(kind, saved(tmp_path, book)) + caplog.text
+
+
+@each_kind
+def test_a_further_table_is_named(tmp_path, kind, caplog):
+    path = saved(tmp_path, book_of(data=headed(kind), variant=headed(kind)))
+    assert "only the sheet 'data' is read, and not 'variant'" in check(kind, path) + caplog.text
+
+
+@each_kind
+def test_a_merged_cell_holds_for_all_its_rows(tmp_path, kind):
+    book = book_of(data=[["A title"], *headed(kind)])
+    column = 4 if kind.read is hindcast else len(kind.names)
+    book.active.merge_cells(None, 3, column, 2 + len(kind.rows), column)
+    book.active.merge_cells(None, 1, 1, 1, column)
+    check(kind, saved(tmp_path, book))
+
+
+@each_kind
+@pytest.mark.parametrize("stored", [None, 0, "value"])
+def test_a_formula_needs_a_stored_value(tmp_path, kind, stored):
+    """openpyxl stores no value, and XlsxWriter stores 0 unless it is given one."""
+    rows = headed(kind)
+    column = 3 if kind.read is hindcast else len(kind.names) - 1
+    value, rows[2][column] = rows[2][column], f"={rows[2][column]}"
+    path = saved(tmp_path, book_of(data=rows))
+    if stored is not None:
+        with xlsxwriter.Workbook(path, {"default_date_format": "yyyy-mm-dd hh:mm"}) as book:
+            sheet = book.add_worksheet("data")
+            for k, row in enumerate(rows):
+                sheet.write_row(k, 0, row)
+            sheet.write_formula(2, column, rows[2][column], value=stored and value)
+    if stored:
+        check(kind, path)
+    else:
+        with pytest.raises(FowtioError, match=r"sheet 'data', line 3: .*without a stored value"):
+            kind.read(path)
+
+
+@each_kind
+@pytest.mark.parametrize("workbook", [False, True])
+def test_check_shows_how_a_table_is_understood(tmp_path, kind, workbook):
+    rows = [*headed(kind), ["End of the table"]]
+    data = inspection_document(written(tmp_path, rows, workbook=workbook)).data
+    assert data.get("sheet") == ("data" if workbook else None)
+    assert re.search(r"[\[(](ft|mm)", data.get("channels") or data["columns"])
+    assert data["table rows"] == f"{len(kind.rows)} used, 1 left out"
+
+
+text_and_workbook = pytest.mark.parametrize("options", [{"separator": ";"}, {"workbook": True}])
+
+
+@text_and_workbook
+@pytest.mark.parametrize(
+    "columns",
+    [
+        {"time": "%d-%b-%Y %H:%M"},
+        {"time": "%d %B %Y, %H:%M:%S"},
+        {"time": "%b %d, %Y %I:%M %p"},
+        {"time": "%d. Mär %y %H:%M"},
+        {"time": "%Y/%m/%d %H:%M"},
+        {"Datum": "%d.%m.%Y", "Uhrzeit": "%H:%M"},
+        {"Date": "%Y-%m-%d", "Hour": "%H"},
+        {"Date": "%Y%m%d", "Time": "%H%M"},
+        {"Time": "%I:%M:%S %p", "Date": "%m/%d/%Y"},
+        {"Year": "%Y", "Month": "%b", "Day": "%d", "Hour": "%H"},
+    ],
+    ids=str,
+)
+def test_times_of_a_hindcast(tmp_path, columns, options):
+    kind = KINDS["hindcast"]
+    headings, *rows = headed(kind)
+    rows = [[*map(row[0].strftime, columns.values()), *row[1:]] for row in rows]
+    check(kind, written(tmp_path, [[*columns, *headings[1:]], *rows], **options))
+
+
+@text_and_workbook
+def test_hours_may_count_from_1_to_24(tmp_path, options):
+    kind = KINDS["hindcast"]
+    headings, *rows = headed(kind)
+    before = [row[0] - timedelta(hours=1) for row in rows]
+    rows = [[t.date(), t.hour + 1, *row[1:]] for t, row in zip(before, rows, strict=True)]
+    check(kind, written(tmp_path, [["Date", "Hour", *headings[1:]], *rows], **options))
+
+
+@text_and_workbook
+@pytest.mark.parametrize("forms", [["%d-%b-%Y %H:%M:%S.%f"], ["%d.%m.%Y", "%H:%M:%S.%f"]])
+def test_times_of_a_series(tmp_path, forms, options):
+    kind = KINDS["time series"]
+    headings, *rows = headed(kind)
+    start = datetime(2020, 1, 1, 23, 59, 59)
+    rows = [[*map((start + timedelta(0, row[0])).strftime, forms), *row[1:]] for row in rows]
+    headings[:1] = ["Date", "Time"][-len(forms) :]
+    check(kind, written(tmp_path, [headings, *rows], **options))
+
+
+@text_and_workbook
+@pytest.mark.parametrize("kind", ["hindcast", "time series"])
+@pytest.mark.parametrize("code", [99, -999.9, -9999.9, -32768, 1e30, "NaN", "#N/A", "n/a", ""])
+def test_a_missing_value_is_no_data(tmp_path, kind, code, options):
+    """99 knots are a plausible wind, but far from the other values."""
+    kind = KINDS[kind]
+    rows, expected = headed(kind), np.array(kind.expected)
+    rows[2][1] = code
+    if kind.read is hindcast:  # a series is interpolated instead
+        expected[1, 1] = np.nan
+    check(replace(kind, expected=expected), written(tmp_path, rows, **options))
+
+
+def test_a_code_among_similar_values_is_data(tmp_path):
+    kind = KINDS["hindcast"]
+    rows = [[row[0], 96 + k, *row[2:]] for k, row in enumerate(kind.rows)]
+    assert hindcast(written(tmp_path, [headed(kind)[0], *rows]))[0][3, 1] == 99 * KNOT
+
+
+@text_and_workbook
+@pytest.mark.parametrize(
+    "rows",
+    [
+        [["Hs [ft] / Tp U=8", "<7", "7-9"], ["< 2", 0.5, 1700], ["2-4", 599.5, 1700]],
+        [["Hs [ft] / Tp U=8", 6, "≥7"], ["0–2", 0.5, 1700], ["2+", 599.5, 1700]],
+        [
+            ["U = 8 m/s"],
+            ["Hs in ft \\ Tp in s", "5-7 s", "7-9 s"],
+            [1, 0.5, 1700],
+            [3, 599.5, 1700],
+        ],
+        [["U=8", "", "Tp"], ["", "", 6, 8], ["Hs (ft)", 1, 0.5, 1700], ["", 3, 599.5, 1700]],
+    ],
+)
+def test_open_classes_and_labels_of_a_scatter_matrix(tmp_path, rows, options):
+    check(KINDS["scatter matrix"], written(tmp_path, rows, **options))
+
+
+def test_the_sheets_of_several_wind_speeds_are_joined(tmp_path):
+    sheets = {"U=8": [["Hs / Tp", 9], [1.5, 70]], "rough": [["Hs / Tp U=18", 9], [4.5, 30]]}
+    values, _ = load_cases(saved(tmp_path, book_of(**sheets)))
+    np.testing.assert_allclose(values, [(8, 1.5, 9, 6136.2, 1), (18, 4.5, 9, 2629.8, 1)])
+
+
+@pytest.mark.parametrize(
+    ("rows", "names", "warns"),
+    [
+        ("mild,0,3,9\n#2,0,9,13", ["mild", "#2"], False),
+        ("#1,0,3,9\n!,0,9,13", ["#1", "!"], False),
+        ('mild,0,3,9\n"#A",0,9,13', ["mild", "#A"], False),
+        ("mild,0,3,9\n#A,0,9,13", ["mild"], True),
+        ("1,0,3,9\n#2,0,9,13", ["1"], True),
+        ("mild,0,3,9\n# A,0,9,13\nTotal,,,9", ["mild"], False),
+    ],
+)
+def test_names_and_comments(tmp_path, rows, names, warns):
+    (tmp_path / "a.csv").write_text(f"Name,WindSpeed,Hs,Tp\n{rows}\n")
+    cases = read_cases([tmp_path / "a.csv"], 100.0)
+    assert [case.name for case in cases] == names
+    assert any(alert.severity == "warning" for alert in cases.alerts) == warns
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("WindSpeed,Hs,Tp,Status\n8,2,9,parked", "unknown column 'Status'"),
+        ("WindSpeed,Hs,Tp,\n8,2,9,1.35", "unknown column 'column 4'"),
+        ("WindSpeed,Hs,Tp,Safety\n8,2,9,#REF!", "line 2: Safety is '#REF!'"),
+        ("WindSpeed,Hs,Tp,Safety\n8,2,9,\n8,2,5,9,", "line 3: expected 4 columns"),
+        ("WindSpeed,Hs (m),Tp\nm/s,ft,s\n8,2,9", "one unit for Hs, found 'm and ft'"),
+    ],
+)
+def test_a_cell_that_may_be_an_input_is_not_dropped(tmp_path, text, words):
+    (tmp_path / "a.csv").write_text(text)
+    with pytest.raises(FowtioError, match=words):
+        load_cases(tmp_path / "a.csv")
