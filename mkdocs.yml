@@ -93,6 +93,7 @@ nav:
       - Design rules for new hulls: reference/hull_design.md
       - Channels: reference/channels.md
       - File formats: reference/formats.md
+      - Tables: reference/tables.md
       - Inputs of a deck: reference/deck_inputs.md
       - Coefficient files: reference/coefficient_files.md
       - Alerts: reference/alerts.md

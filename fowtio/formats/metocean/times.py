@@ -17,8 +17,10 @@ _DATE_NAMES = r"(time|date)(?! ?zone).*|valid time|datum.*|zeit|zeitstempel|uhrz
 _CLOCK_NAMES = r"hours?|hh|hr|hhmm|stunde|heure|hora"
 _CLOCK = re.compile(r"^(\d\d?)(?::(\d\d)(?::(\d\d(?:\.\d+)?))?)? ?([AaPp][Mm])? ?(Z|UTC|[-+].+)?$")
 _MONTHS = (
-    "jan f[eé]b|f[eé]v m[aä]r|mrz a[pv]r ma[yi] jui?n jul|juil aug|ao[uû] sep o[ck]t nov d[eé][cz]"
+    *("jan", "f[eé][bv]", "m[aä]?r", "a[pv]r", "ma[yi]", "jui?n"),
+    *("jui?l", "aug|ao[uû]", "sep", "o[ck]t", "nov", "d[eé][cz]"),
 )
+_ZONE = r"(?:Z|[+-]\d\d:?\d\d)$"
 _PART = r"\d{1,4}|[^\W\d]{3,}"
 _ISO = r"\d{4}-\d\d-\d\d([ T]\d\d:[\d:.]+ ?(Z|[-+][\d:]+)?)?"
 _DATE_AND_CLOCK = rf"^((?:{_PART})[-/., ]+(?:{_PART})[-/., ]+\d{{1,4}})[ T,]*(.*)"
@@ -98,8 +100,7 @@ def times(
 def _stamps_of_parts(table: pd.DataFrame, parts: dict[str, str]) -> pd.Series:
     """Return timestamps from the columns whose headings `parts` gives for year, month and so on."""
     frame = pd.DataFrame({k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()})
-    months = table[parts["month"]]
-    frame["month"] = months.map({month: _month(str(month)) for month in months.unique()})
+    frame["month"] = _months(table[parts["month"]].astype(str))
     frame["year"] = _full_year(frame["year"])
     return pd.to_datetime(frame, errors="coerce")
 
@@ -109,11 +110,14 @@ def _full_year(year: pd.Series) -> pd.Series:
     return year.where(year > 99, year + np.where(year < 70, 2000, 1900))
 
 
-def _month(text: str) -> float:
-    """Return the number of a month, or of its name in English, German or French; else NaN."""
-    names = enumerate(_MONTHS.split(), start=1)
-    named = next((k for k, pattern in names if re.match(pattern, text.lower())), None)
-    return named or pd.to_numeric(text, errors="coerce")
+def _months(cells: pd.Series) -> pd.Series:
+    """Return the numbers of months, or of their names in English, German or French; else NaN."""
+
+    def number(cell: str) -> float:
+        named = (k for k, name in enumerate(_MONTHS, start=1) if re.match(name, cell, re.I))
+        return next(named, None) or pd.to_numeric(cell, errors="coerce")
+
+    return cells.map({cell: number(str(cell)) for cell in cells.unique()})
 
 
 def _with_clock(dates: pd.Series, clock: pd.Series) -> pd.Series:
@@ -207,9 +211,10 @@ def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[s
     )
 
     # If some times state their time zone, those without one are ambiguous and become NaT.
-    zoned = text.str.contains(r"(?:Z|[+-]\d{2}:?\d{2})$")
     stamps = pd.to_datetime(text, format=form, errors="coerce", utc=True)
-    return stamps.where(zoned) if zoned.any() else stamps.dt.tz_localize(None)
+    if not re.search(_ZONE, "\n".join(text), re.MULTILINE):
+        return stamps.dt.tz_localize(None)
+    return stamps.where(text.str.contains(_ZONE))
 
 
 def _dates(path: Path, text: pd.Series, day_first: bool | None) -> pd.Series:
@@ -233,6 +238,5 @@ def _dates(path: Path, text: pd.Series, day_first: bool | None) -> pd.Series:
         year, month, day = (
             (numbers[2], second, numbers[0]) if day_first else (numbers[2], first, numbers[1])
         )
-    months = month.map({name: _month(name) for name in month.unique()})
-    parts = pd.DataFrame({"year": _full_year(year), "month": months, "day": day})
+    parts = pd.DataFrame({"year": _full_year(year), "month": _months(month), "day": day})
     return pd.Series(pd.to_datetime(parts, errors="coerce").to_numpy()[index], text.index)

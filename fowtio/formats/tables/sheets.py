@@ -96,7 +96,7 @@ def _text(unstored: set[str], cell: Any) -> str:
     if isinstance(value, str):
         text = _BREAK.sub(" ", value)
         return '"' + text.replace('"', '""') + '"' if '"' in text or text[:1] == "#" else text
-    if isinstance(value, int | float) and "%" in (form := cell.number_format):
+    if isinstance(value, (int, float)) and cell.has_style and "%" in (form := cell.number_format):
         return f"{100 * value:.15g}%" if "%" in re.sub(r'".*?"|\\.', "", form) else str(value)
     return "" if value is None else str(value)
 

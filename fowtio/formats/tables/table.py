@@ -28,7 +28,7 @@ from fowtio.formats.tables.sheets import Sheet, is_workbook, text_sheet, workboo
 from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
 from model.reuse import cached_property
 
-_DECIMAL_COMMA = re.compile(r"^([-+]?\d*),(?=\d+(?:[eEdD][-+]?\d+| ?%)?$)", re.MULTILINE)
+_DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+| ?%)?$)", re.MULTILINE)
 _TWO_NUMBERS = re.compile(r"\d[\s,;|]+[-+.]?\d")
 _NO_NAME = re.compile(r"\d[\d\W]*")
 
@@ -69,18 +69,21 @@ class Table:
 
     def columns(self, *, whole_rows: bool = True) -> list[Sequence[str]]:
         """Return the cells of each column. Unless rows must be whole, they may lack empty cells."""
-        rows, width = list(map(self.row, self.lines)), len(self.headings)
-        widths = set(map(len, rows))
-        for line, row in zip(self.lines, rows, strict=True) if widths != {width} else ():
-            # A decimal comma moves the cells to the right, and the last one may be an empty one.
-            is_shifted = self.layout.separator == "," and len(row) > max(width, min(widths))
-            is_long = any(row[width - 1 if is_shifted else width :])
-            if is_long or (whole_rows and len(row) < width):
-                hint = "Write decimal points, and put a text with commas in quotation marks"
-                found = self.sheet.lines[line - 1]
-                raise self.error(line, f"{width} columns", found, hint if is_long else "")
-            row[:] = (row + [""] * width)[:width]
-        return list(zip(*rows, strict=True)) or [()] * width
+        width = len(self.headings)
+        usual_width = min((len(self.row(line)) for line in self.lines[:SAMPLE]), default=0)
+        cells: list[str] = []  # of all rows; a list for each would keep the garbage collector busy
+        for line in self.lines:
+            if len(row := self.row(line)) != width:
+                # A decimal comma moves the cells to the right, and the last one may be empty.
+                is_shifted = self.layout.separator == "," and len(row) > max(width, usual_width)
+                is_long = any(row[width - 1 if is_shifted else width :])
+                if is_long or (whole_rows and len(row) < width):
+                    hint = "Write decimal points, and put a text with commas in quotation marks"
+                    found = self.sheet.lines[line - 1]
+                    raise self.error(line, f"{width} columns", found, hint if is_long else "")
+                row = (row + [""] * width)[:width]
+            cells += row
+        return [cells[k::width] for k in range(width)]
 
     def decimals(
         self, columns: Sequence[Sequence[str]], lines: Sequence[int] = (), *, small: bool = False
@@ -109,7 +112,7 @@ class Table:
             )
         self.require_values(columns, lines)
         return [
-            (_DECIMAL_COMMA.sub(r"\1.", text) if "," in text else text).split("\n")[: len(column)]
+            (_DECIMAL_COMMA.sub(".", text) if "," in text else text).split("\n")[: len(column)]
             for text, column in zip(texts, columns, strict=True)
         ]
 
@@ -305,7 +308,7 @@ def _with_row_of_units(table: Table) -> Table:
 def _data_lines(lines: Sequence[str], layout: Layout) -> list[int]:
     """Return the lines of the rows, without empty ones, comments, and words in a single cell."""
     separator, width = layout.separator, len(layout.headings)
-    doubtful = [k for k in layout.rows if not lines[k][:1].isdigit()]
+    doubtful = [k for k in layout.rows if not lines[k].lstrip('"')[:1].isdigit()]
     # "#2" is a name among names, but the comment of a row among numbers or dates.
     first_cells = [split(lines[k], separator)[:1] for k in layout.rows[:SAMPLE]]
     has_names = layout.known and not any(_NO_NAME.fullmatch("".join(c)) for c in first_cells)
