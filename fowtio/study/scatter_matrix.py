@@ -265,9 +265,7 @@ def scatter_columns(
     own = [matrix for matrix in matrices if matrix.table is table]
     used = replace(
         table,
-        layout=table.layout._replace(
-            heading=own[0].rows[0][0] - 1, rows=range(own[-1].rows[-1][0], len(table.sheet.lines))
-        ),
+        layout=table.layout._replace(heading=own[0].rows[0][0] - 1, start=own[-1].rows[-1][0]),
         names=tuple(axes),
         units=tuple(axes.values()),
         lines=[line for matrix in own for line, _ in matrix.rows[1:]],

@@ -28,7 +28,10 @@ TIME_STAMP = re.compile(
     r"(?:\d\d?[-./ ](?:\d\d?|[^\W\d]{3,9})[-./ ]\d{2,4} )?"  # of any order, so this is not read
     r"((\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:\d\d:\d\d([.,]\d+)?(Z|[-+]\d\d:?\d\d)?)"
 )
-_NUMBER = re.compile(r"[-+\N{MINUS SIGN}]?(\d+(\.\d*|,\d+)?|[.,]\d+)([eEdD][-+]?\d+)?( ?%)?")
+SPACES = " \N{NO-BREAK SPACE}\N{NARROW NO-BREAK SPACE}"  # which may separate thousands
+_NUMBER = re.compile(
+    r"[-+\N{MINUS SIGN}]?(\d+([\xa0\u202f]\d{3})*(\.\d*|,\d+)?|[.,]\d+)([eEdD][-+]?\d+)?( ?%)?"
+)
 _GROUPED = r"[-+]?[1-9]\d{{0,2}}\{}\d{{3}}"  # with the decimal sign or the separator of thousands
 
 

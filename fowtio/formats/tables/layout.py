@@ -36,8 +36,10 @@ class Layout(NamedTuple):
         Index of the line of headings, or of the first row if there are none.
     headings, units : list of str
         The cells of that line and of the line of units; empty texts without these lines.
+    start : int
+        Index of the line below these.
     rows : sequence of int
-        Indices of the lines below these, which may include comments.
+        Indices of the lines of data, which may include comments.
     known : int
         Number of the headings that the reader knows.
     numeric : sequence of int
@@ -48,6 +50,7 @@ class Layout(NamedTuple):
     heading: int
     headings: list[str]
     units: list[str]
+    start: int
     rows: Sequence[int]
     known: int = 0
     numeric: Sequence[int] = ()
@@ -73,11 +76,11 @@ def by_headings(lines: Sequence[str], unit_of: UnitOf, separators: Sequence[str]
         rank = fits, min(known, 2), not line.startswith(COMMENT), known
         if known and rank >= best_rank:
             separator = separator if len(cells) > 1 else "\t"
-            best, best_rank = Layout(separator, k, cells, [], [], known), rank
+            best, best_rank = Layout(separator, k, cells, [], 0, [], known), rank
     if best is None:
         return None
     units, last = _units(lines, best.heading, best.separator, len(best.headings))
-    return best._replace(units=units, rows=range(last + 1, len(lines)))
+    return best._replace(units=units, start=last + 1, rows=range(last + 1, len(lines)))
 
 
 def _is_row(line: str, layout: Layout) -> bool:
@@ -191,7 +194,7 @@ def by_numbers(lines: Sequence[str], separators: Sequence[str]) -> Layout | None
         end -= 1
     rows = [*damaged, *range(first_row, end)]
     headings = headings or [""] * grid.width
-    return Layout(grid.separator, heading, headings, units, rows, numeric=grid.numeric)
+    return Layout(grid.separator, heading, headings, units, last + 1, rows, numeric=grid.numeric)
 
 
 def _grid(lines: Sequence[str], separators: Sequence[str]) -> _Grid | None:

@@ -14,7 +14,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import from_cell
 from fowtio.formats.format import head_lines
-from fowtio.formats.tables.cells import UNSTORED, ambiguous_number, is_value, split
+from fowtio.formats.tables.cells import SPACES, UNSTORED, ambiguous_number, is_value, split
 from fowtio.formats.tables.layout import (
     COMMENT,
     REMARK,
@@ -29,6 +29,7 @@ from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
 from model.reuse import cached_property
 
 _DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+| ?%)?$)", re.MULTILINE)
+_THOUSANDS = re.compile(rf"(?<=\d)[{SPACES}](?=\d{{3}}\b)")
 _TWO_NUMBERS = re.compile(r"\d[\s,;|]+[-+.]?\d")
 _NO_NAME = re.compile(r"\d[\d\W]*")
 
@@ -99,6 +100,7 @@ class Table:
             A number may have a separator of thousands, or a formula has no value.
         """
         texts = ["\n".join(cells).replace("\N{MINUS SIGN}", "-") for cells in columns]
+        texts = [_THOUSANDS.sub("", t) if any(s in t for s in SPACES) else t for t in texts]
         cells = "\n".join(texts)
         usual_sign = "," if self.layout.separator == ";" else "."
         # A workbook writes its numbers with points, so only its texts can be ambiguous.
@@ -147,9 +149,9 @@ class Table:
 
     @cached_property
     def left_out(self) -> list[int]:
-        """The lines with comments and remarks, from the first row on."""
-        start = self.layout.rows[0] + 1 if self.layout.rows else len(self.sheet.lines) + 1
-        others = np.setdiff1d(np.arange(start, len(self.sheet.lines) + 1), self.lines, True)
+        """The lines with comments and remarks below the headings and units."""
+        below = np.arange(self.layout.start, len(self.sheet.lines)) + 1
+        others = np.setdiff1d(below, self.lines, assume_unique=True)
         return [line for line in others.tolist() if any(self.row(line))]
 
     def omissions(self) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
+from math import isclose
 
 from fowtio.formats.csv_file import from_cell
 from fowtio.formats.tables.cells import MISSING, REMARKS, TOTAL, is_value
@@ -85,8 +86,7 @@ def named_columns(
     FormatError
         A column is there twice, a row is too long, or a number is ambiguous.
     """
-    last_row = list(filter(None, table.row(table.lines[-1])))
-    if TOTAL.fullmatch(last_row[0]) and 2 * len(last_row) <= len(table.names) + 1:
+    if _ends_with_sums(table):
         table = replace(table, lines=table.lines[:-1])
     found = NamedColumns(table=table, lines=table.lines, cells={}, units={}, meanings={})
     declared = []
@@ -108,6 +108,20 @@ def named_columns(
         found.cells[column.name] = ["" if cell.lower() in MISSING else cell for cell in cells]
         found.convert(column.name, column.kind.unit)
     return found
+
+
+def _ends_with_sums(table: Table) -> bool:
+    """Return whether the last row is called Total, and is half empty or has nothing but sums."""
+    *rows, last = map(table.row, table.lines)
+    label, *cells = filter(None, last)
+    if not TOTAL.fullmatch(label):
+        return False
+    columns = (
+        [number(c.replace(",", ".")) for c in column if is_number(c.replace(",", "."))]
+        for column in zip(last, *rows, strict=False)
+    )
+    is_sum = [isclose(column[0], sum(column[1:]), rel_tol=0.01) for column in columns if column]
+    return 2 * len(cells) < len(table.names) or (len(rows) > 1 and 2 * sum(is_sum) > len(is_sum))
 
 
 def _is_remarks(name: str, cells: Sequence[str], known: Sequence[Value], *, is_first: bool) -> bool:

@@ -127,6 +127,9 @@ LAYOUTS = {
     "remarks": lambda k: remarks(k, "see note"),
     "quoted separators": lambda k: remarks(k, 'buoy 3, "north"; 2 m|s'),
     "line break in a cell": lambda k: remarks(k, "first\nsecond"),
+    "spaced thousands": lambda k: [
+        [*row[:-1], str(row[-1]).replace("17", "1\xa07")] for row in headed(k)
+    ],
     "wrapped headings": lambda k: headed(k, "{}\n[{}]"),
     "capitals": lambda k: headed(replace(k, names=[name.upper() for name in k.names])),
     "units after a slash": lambda k: headed(k, "{} / {}"),
@@ -398,6 +401,8 @@ def test_the_sheets_of_several_wind_speeds_are_joined(tmp_path):
         ('mild,0,3,9\n"#A",0,9,13', ["mild", "#A"], False),
         ("mild,0,3,9\n#A,0,9,13", ["mild"], True),
         ("1,0,3,9\n#2,0,9,13", ["1"], True),
+        ("a,0,3,9\nb,0,2,8\nTotal,0,5,17", ["a", "b"], False),
+        ("a,0,3,9\nb,0,2,8\nTotal,0,4,9", ["a", "b", "Total"], False),
         ("mild,0,3,9\n# A,0,9,13\nTotal,,,9", ["mild"], False),
     ],
 )
