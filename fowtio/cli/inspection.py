@@ -9,7 +9,7 @@ from typing import Any
 
 from fowtio.alerts import with_count
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.format import Inspection, head_text, read_head
+from fowtio.formats.format import Inspection, head_text, read_head, span
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
 from fowtio.formats.metocean.record import METOCEAN
 from fowtio.formats.registry import FORMATS, inspect
@@ -78,7 +78,7 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
 
 def _table_kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
     """Tell tables of load cases and of line strengths from those over time or frequency."""
-    from fowtio.lifetime.moorings.settings import strength_columns
+    from fowtio.lifetime.moorings.settings import strength_table
     from fowtio.lifetime.sources import is_record
     from fowtio.study.load_case_table import case_columns
 
@@ -90,7 +90,7 @@ def _table_kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
     if case_columns(path) & {"WindSpeed", "Hours", "Probability", "Safety"}:
         return "table of load cases", _load_cases
     with suppress(FormatError):  # the readers of the other tables report it
-        if "Lines" in strength_columns(path).cells:
+        if {"lines", "mbl"} & {name.lower() for name in strength_table(path).names}:
             return "table of line strengths", _line_strength
     return None
 
@@ -100,8 +100,13 @@ def _line_strength(path: Path) -> Contents:
     from fowtio.lifetime.moorings.settings import read_line_strength, strength_columns
 
     columns = strength_columns(path)
-    lines = [line for row in read_line_strength(path) for line in row.lines]
-    return [*columns.table.describe(columns.meanings), ("lines", " ".join(lines))]
+    rows = read_line_strength(path)
+    return [
+        *columns.table.describe(columns.meanings),
+        ("lines", " ".join(line for row in rows for line in row.lines)),
+        ("diameters", span((row.diameter for row in rows if row.diameter), "m")),
+        ("MBL", span((row.breaking_load for row in rows if row.breaking_load), "kN", 1e-3)),
+    ]
 
 
 def _load_cases(path: Path) -> Contents:
@@ -111,14 +116,17 @@ def _load_cases(path: Path) -> Contents:
 
     cases = read_load_cases(path)
     speeds = [case.wind_speed for case in cases]
+    seas = [sea for case in cases for sea in case.seas]
     names = dict.fromkeys(case.design_case for case in cases if case.design_case)
     return [
         *cases.reading,
         ("load cases", str(len(cases))),
         ("design load cases", ", ".join(names) or "none named"),
         ("wind speeds", f"{min(speeds):g} to {max(speeds):g} m/s"),
+        ("Hs", span((sea.height for sea in seas), "m")),
+        ("Tp", span((sea.peak_period for sea in seas if sea.peak_period), "s")),
         ("hours in a year", f"{total_hours(cases):g}"),
-        ("turbulence", turbulence_summary(cases)),
+        *([("turbulence", turbulence_summary(cases))] if total_hours(cases) else []),
         *((alert.severity, str(alert)) for alert in (*cases.alerts, *basis_alerts(cases))),
     ]
 

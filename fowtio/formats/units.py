@@ -39,7 +39,7 @@ _SIZES = {
         "kgf": 9.80665,
         "tf te tonnes": 9806.65,
         "lbf": 4.4482216,
-        "kip": 4448.2216,
+        "kip kips": 4448.2216,
     },
     "speed": {
         "m/s m/sec ms ms1 mps metersecond1": 1.0,

@@ -19,7 +19,7 @@ from fowtio.formats.csv_file import as_cell
 from fowtio.formats.format import read_head
 from fowtio.formats.metocean.columns import measurement_height, plain_name, quantities_of
 from fowtio.formats.tables.layout import COMMENT
-from fowtio.formats.tables.table import Table, read_table
+from fowtio.formats.tables.table import Table, listed, read_table
 from fowtio.formats.text import is_number, number
 from fowtio.study.load_cases import (
     LOAD_CASES,
@@ -199,8 +199,8 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
         if conditions.weibull:
             alerts.append(_note(f"The wind distribution has no effect on the table {path.name}."))
     reading = columns.table.describe(columns.meanings)
-    alerts += [_note(f"{path.name}: {text}.", WARNING) for text in columns.table.omissions()]
-    alerts += [_note(f"{path.name}: {text}.") for text in columns.notes()]
+    alerts += [_note(f"{path.name}: {text}.", WARNING) for text in columns.omissions()]
+    alerts += [_note(f"{path.name}: {text}.") for text in columns.table.notes()]
 
     # Convert the columns to those of a study file, and read them in the same way.
     completion = _Completion(columns)
@@ -212,6 +212,8 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
         text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
         contents.problem("cases", f"{text}. Divide the hours of a lifetime by its years")
     contents.raise_problems()
+    if joined := [case.name for case in cases if len(case.seas) > 1]:
+        alerts.append(_note(f"These load cases have several simultaneous seas: {listed(joined)}."))
     cases.alerts, cases.reading = tuple(alerts), tuple(reading)
     return cases
 
@@ -290,7 +292,9 @@ def _table_columns(table: Table) -> NamedColumns:
             columns.units["Turbulence"] = "fraction" if largest < 1 else ""
         columns.convert("Turbulence", "%")
         columns.units["Turbulence"] = columns.units["Turbulence"].removeprefix("%")
-        columns.cells["Turbulence"] = [cell.rstrip(" %") for cell in columns.cells["Turbulence"]]
+        columns.cells["Turbulence"] = [
+            cell.removesuffix("%").strip() for cell in columns.cells["Turbulence"]
+        ]
     return columns
 
 

@@ -14,7 +14,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.tables.cells import MISSING, REMARKS, TOTAL, is_value
 from fowtio.formats.tables.table import Table
 from fowtio.formats.text import is_number, number
-from fowtio.formats.units import unit_factor
+from fowtio.formats.units import is_unit, unit_factor
 from fowtio.study.schemas.table_file import NamedColumns
 from model.conventions import HOURS_PER_YEAR
 
@@ -22,7 +22,8 @@ WindClass = tuple[float, float, float]
 """Wind speed [m/s] of a class, and the probabilities of less wind than its two ends."""
 
 _DECIMAL = r"\d+(?:[.,]\d+)?"
-_RANGE = rf"({_DECIMAL})(?:\s*(?:-|–|to)\s*({_DECIMAL}))?"
+_RANGE = rf"(?P<low>{_DECIMAL})(?:\s*(?:-|–|to)\s*(?P<high>{_DECIMAL}))?"
+_INTERVAL = re.compile(r"^[(\[]([\d.]+), ?([\d.]+)[)\]]$")  # as pandas and R write a class
 _CLASS = re.compile(rf"([<>≤≥]?)=? ?{_RANGE} ?(\+?)(?: ?[ms])?")
 AXIS = re.compile(
     r"(?<![a-z])(hs|hm0|tp|tz|tm02)(?![a-z])"
@@ -59,12 +60,15 @@ class _Matrix:
         The texts above it.
     rows : list of (int, list of str)
         Line and cells of each row, beginning with the classes of the columns.
+    units : (str, str)
+        Those of rows and columns, if they have a row of their own.
     """
 
     table: Table
     start: int
     titles: list[str]
     rows: list[tuple[int, list[str]]] = field(default_factory=list)
+    units: tuple[str, str] = ("", "")
 
     @property
     def corner(self) -> str:
@@ -88,7 +92,9 @@ class _Matrix:
             axes[name] = axes.get(name) or unit
         if sorted(name[0] for name in axes) != ["H", "T"]:
             raise self.error(_EXPECTED_CORNER, self.corner or "an empty corner")
-        return axes
+        in_titles = dict(axis for title in self.titles for axis in _axes(title) if axis[1])
+        units = zip(axes.items(), self.units, strict=True)
+        return {name: unit or below or in_titles.get(name, "") for (name, unit), below in units}
 
     def wind_speed(self) -> str:
         """Return the wind speed [m/s] of the corner, a title or the name of the sheet, if any."""
@@ -102,7 +108,7 @@ class _Matrix:
             return ""
         if not (factor := unit_factor(match[5].strip("[]()\\/,;: ") or "m/s", "m/s")):
             raise self.error("the wind speed at hub height, such as U=12 or U=11-13 m/s", match[0])
-        return f"{_mean(match[3], match[4]) * factor:g}"
+        return f"{sum(_limits(match)) / 2 * factor:g}"
 
     def middles(self, cells: Sequence[tuple[int, str]]) -> list[str]:
         """Return the middle of each class, given with its line; empty for a sum or an empty cell.
@@ -114,20 +120,22 @@ class _Matrix:
             for k, (_, c) in enumerate(cells)
             if c and not (TOTAL.fullmatch(c) or REMARKS.fullmatch(c))
         }
-        closed = [_mean(m[2], m[3]) for m in classes.values() if m and not m[1] + m[4]]
+        closed = sorted(_limits(m) for m in classes.values() if m and not m[1] + m[4])
         middles = [""] * len(cells)
         for k, match in classes.items():
             line, cell = cells[k]
             if not match or not closed:
                 raise self.error("a class such as 1.5 or 1-2", cell, line=line)
-            middle = end = _mean(match[2], match[3])
+            middle = end = sum(_limits(match)) / 2
             if sign := match[1] or match[4]:
-                is_lowest = sign in "<≤"
-                neighbour = min(closed) if is_lowest else max(closed)
-                if (neighbour <= end) if is_lowest else (neighbour >= end):
+                outwards = -1 if sign in "<≤" else 1
+                (low, high), *others = closed[::-outwards]
+                # A class that is given by its centre reaches halfway to the next.
+                width = high - low or abs(low - others[0][0] if others else 2 * (end - low))
+                if not width or outwards * (end - (low + high) / 2) < 0:
                     hint = "Write the classes as ranges, such as 5-7 and >7"
                     raise self.error("an open class beyond the others", cell, hint, line)
-                middle = max(2 * end - neighbour, end / 2)
+                middle = max(end + outwards * width / 2, end / 2)
             middles[k] = f"{middle:g}"
         return middles
 
@@ -165,40 +173,68 @@ def _axes(text: str) -> list[tuple[str, str]]:
     return [(name.capitalize(), unit or bare) for name, unit, bare in AXIS.findall(text)]
 
 
-def _mean(low: str, high: str | None) -> float:
-    return (float(low.replace(",", ".")) + float((high or low).replace(",", "."))) / 2
+def _limits(match: re.Match[str]) -> tuple[float, float]:
+    """Return the ends of a class, which are equal for a single number."""
+    low, high = (
+        float((end or match["low"]).replace(",", ".")) for end in match.group("low", "high")
+    )
+    return low, high
 
 
 def _matrices(table: Table) -> list[_Matrix]:
     """Return the scatter matrices that follow one another in a sheet."""
-    lines = (k for k, text in enumerate(table.sheet.lines, start=1) if not text.startswith("#"))
     matrices: list[_Matrix] = []
     titles: list[str] = []
-    for line, cells in ((line, cells) for line in lines if any(cells := table.row(line))):
-        text = " ".join(filter(None, cells))
-        start = next((k for k, cell in enumerate(cells) if _CLASS.fullmatch(cell)), 0)
-        label = "".join(cells[matrices[-1].start - 1 :][:1]) if matrices else ""
-        has_axis = AXIS.search(" ".join(cells[:start])) or [len(_axes(t)) for t in titles[-1:]] == [
-            1
-        ]
-        if _CLASS.fullmatch(label) or TOTAL.fullmatch(label):
-            matrices[-1].rows.append((line, cells))
-        elif start and has_axis:
+    for line, text in enumerate(table.sheet.lines, start=1):
+        cells = [_INTERVAL.sub(r"\1-\2", cell) for cell in table.row(line)]
+        if text.startswith("#") or not any(cells):
+            continue
+        words = " ".join(filter(None, cells))
+        if matrices and _continues(matrices[-1], line, cells):
+            continue
+        if start := _first_class(cells, titles):
             matrices.append(_Matrix(table, start, titles, [(line, cells)]))
             titles = []
-        elif matrices and any(map(is_value, cells)) and not _WIND.match(text):
-            raise table.error(line, "a class such as 1.5 or 1-2", label or "none")
+        elif matrices and any(map(is_value, cells)) and not _WIND.match(words):
+            raise table.error(line, "a class such as 1.5 or 1-2, or Sum, before the entries", words)
         else:
-            titles += [text, *filter(None, cells)]
+            titles += [words, *filter(None, cells)]
     return matrices
+
+
+def _first_class(cells: list[str], titles: list[str]) -> int:
+    """Return the index of the first class if a row heads a matrix, and otherwise zero."""
+    start = next((k for k, cell in enumerate(cells) if _CLASS.fullmatch(cell)), 0)
+    if not start:  # a spreadsheet may have made dates of the classes
+        return int(len(_axes(cells[0])) == 2 and "".join(cells[1:2])[:1].isdigit())
+    has_axis_above = bool(titles) and len(_axes(titles[-1])) == 1
+    return start if has_axis_above or AXIS.search(" ".join(cells[:start])) else 0
+
+
+def _continues(matrix: _Matrix, line: int, cells: list[str]) -> bool:
+    """Add a row of entries or of units to a matrix, and return whether it is one."""
+    label, *entries = cells[matrix.start - 1 :] or [""]
+    units = [cell.strip("()[]") for cell in (label, next(filter(None, entries), ""))]
+    if len(matrix.rows) == 1 and any(is_unit(unit) for unit in units if not is_value(unit)):
+        matrix.units = units[0], units[1]
+        return True
+    if not (_CLASS.fullmatch(label) or TOTAL.fullmatch(label)):
+        return False
+    if any(map(is_value, cells[: matrix.start - 1])):
+        raise matrix.error("one column of classes, such as 1-2", " ".join(cells), line=line)
+    if matrix.table.layout.separator == " " and len(cells) < len(matrix.rows[0][1]):
+        raise matrix.error("0 in the empty cells between blanks", " ".join(cells), line=line)
+    matrix.rows.append((line, cells))
+    return True
 
 
 def is_scatter_matrix(table: Table) -> bool:
     """Return whether a table has classes of a wave height or period, in place of headings."""
-    is_class = [bool(_CLASS.fullmatch(heading)) for heading in table.headings]
+    is_class = [bool(_CLASS.fullmatch(_INTERVAL.sub(r"\1", h))) for h in table.headings]
     has_axis = any(map(AXIS.search, table.headings))
+    has_corner = bool(_first_class(list(table.headings), []))
     is_label = sum(map(bool, table.headings)) == 1
-    return not any(table.headings) or (has_axis and (any(is_class) or is_label))
+    return not any(table.headings) or (has_axis and (any(is_class) or is_label or has_corner))
 
 
 def scatter_columns(
@@ -235,7 +271,7 @@ def scatter_columns(
             if (first := found.setdefault(entry[1:4], entry)) is not entry:
                 repeated = f"{_name(entry, axes)}, as in line {first.line}"
                 raise matrix.error(
-                    "each class once", repeated, "Add up the entries of equal classes", entry.line
+                    "each class once", repeated, "Add them up, or give the wind as U=12", entry.line
                 )
     entries = list(found.values())
     if not (total := sum(entry.occurrence for entry in entries)):

@@ -235,7 +235,7 @@ def read_metocean(
     path = Path(path)
     table, attributes, source = record_columns(path)
     given_headings = dict(columns or {})
-    time_headings = set() if "time" in given_headings else set(time_columns(table))
+    time_headings = set() if "time" in given_headings else set(time_columns(table).values())
     faults = _Count(notes=source.notes() if source else [])
     if "wind_speed" not in given_headings:
         table = _wind_of_components(path, table, attributes, wind_height, faults.notes)

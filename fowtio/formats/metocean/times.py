@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
-from collections.abc import Iterable
 from pathlib import Path
 
 import numpy as np
@@ -14,8 +12,11 @@ from fowtio.formats.metocean.columns import split_heading
 from fowtio.lazy import pd
 
 _DATE_NAMES = r"(time|date)(?! ?zone).*|valid time|datum.*|zeit|zeitstempel|uhrzeit|fecha|dato"
-_CLOCK_NAMES = r"hours?|hh|hr|hhmm|stunde|heure|hora"
-_CLOCK = re.compile(r"^(\d\d?)(?::(\d\d)(?::(\d\d(?:\.\d+)?))?)? ?([AaPp][Mm])? ?(Z|UTC|[-+].+)?$")
+_CLOCK = re.compile(
+    r"(?:(1) day, )?(\d\d?)(?:[:h.]?(\d\d)(?::?(\d\d(?:[.,]\d+)?))?|\.0|h)? ?(?:([ap])\.?m\.?)?"
+    r" ?([a-z]*)(?:([-+])(\d\d?):?(\d\d)?)?",
+    re.IGNORECASE,
+)
 _MONTHS = (
     *("jan", "f[eé][bv]", "m[aä]?r", "a[pv]r", "ma[yi]", "jui?n"),
     *("jui?l", "aug|ao[uû]", "sep", "o[ck]t", "nov", "d[eé][cz]"),
@@ -23,12 +24,12 @@ _MONTHS = (
 _ZONE = r"(?:Z|[+-]\d\d:?\d\d)$"
 _PART = r"\d{1,4}|[^\W\d]{3,}"
 _ISO = r"\d{4}-\d\d-\d\d([ T]\d\d:[\d:.]+ ?(Z|[-+][\d:]+)?)?"
-_DATE_AND_CLOCK = rf"^((?:{_PART})[-/., ]+(?:{_PART})[-/., ]+\d{{1,4}})[ T,]*(.*)"
+_DATE_AND_CLOCK = rf"^((?:{_PART})[-/., ]+(?:{_PART})[-/., ]+\d{{1,4}})[ T,-]*(.*)"
 TIME_PARTS = {
-    "year": ("year", "yyyy", "yy", "yr"),
-    "month": ("month", "mm", "mo", "mon"),
-    "day": ("day", "dd", "dy"),
-    "hour": ("hour", "hh", "hr"),
+    "year": ("year", "yyyy", "yy", "yr", "jahr"),
+    "month": ("month", "mm", "mo", "mon", "monat"),
+    "day": ("day", "dd", "dy", "tag"),
+    "hour": ("hour", "hours", "hh", "hr", "hhmm", "stunde", "heure", "hora"),
     "minute": ("minute", "mn", "min", "mm"),
 }
 
@@ -38,18 +39,25 @@ def is_time(heading: str) -> bool:
     return bool(re.fullmatch(_DATE_NAMES, split_heading(heading)[0]))
 
 
-def time_columns(table: pd.DataFrame) -> list[str]:
-    """Return the headings of the columns that give the times: their parts, or date and clock."""
-    if parts := _time_parts(table):
-        return list(parts.values())
+def time_columns(table: pd.DataFrame) -> dict[str, str]:
+    """Return the headings of "date", or of "year", "month" and "day", and of "hour" and "minute".
+
+    The column of the hour may have any time of day. The result is empty without a date.
+    """
+    parts: dict[str, str] = {}
+    for part, names in TIME_PARTS.items():  # of MM and mm, the first is the month
+        free = (h for h in sorted(table) if h not in parts.values())
+        if heading := next((h for h in free if split_heading(h.strip("# "))[0] in names), None):
+            parts[part] = heading
     headings = [h for h in table if is_time(h)]
-    hours = [h for h in table if re.fullmatch(_CLOCK_NAMES, split_heading(h)[0])]
-    # A column of that name may hold only the time of day, such as 13:00, 13 or 1300.
-    clocks = [
-        h for h in headings if _CLOCK.match(re.sub(r"^(\d\d?)\d\d$", r"\1", str(table[h].iloc[0])))
-    ]
-    dates = [h for h in headings if h not in clocks]
-    return [dates[0], *(clocks + hours)[:1]] if dates else headings[:1]
+    clocks = [h for h in headings if _CLOCK.fullmatch(str(table[h].iloc[0]))]
+    parts = parts | {"hour": clocks[0]} if clocks and "hour" not in parts else parts
+    if {"year", "month", "day"} <= set(parts):
+        return parts
+    date = [h for h in headings if h not in clocks] or headings
+    has_clock = date and parts.get("hour", date[0]) != date[0]
+    clock = {k: parts[k] for k in ("hour", "minute") if has_clock and k in parts}
+    return {"date": date[0], **clock} if date else {}
 
 
 def times(
@@ -84,30 +92,29 @@ def times(
         There is no column of time, the dates are ambiguous or plain numbers, or the time zone is
         unknown.
     """
-    headings = [given] if given else time_columns(table)
-    if not headings:
+    columns = {"date": given} if given else time_columns(table)
+    if not columns:
         hint = "Give the column of dates the heading Time"
         raise FormatError(path, None, "a column of time", ", ".join(table), hint)
-    if len(headings) > 2:
-        return _in_utc(path, _stamps_of_parts(table, _time_parts(table)), zone)
-    stamps = _stamps(path, table[headings[0]], day_first, notes)
+    cells = {part: table[heading] for part, heading in columns.items()}
+    if "date" in cells:
+        stamps = _stamps(path, cells["date"], day_first, notes)
+    else:
+        stamps = _date_of(cells["year"], cells["month"], cells["day"])
     # Dates that have their own time of day need no other.
-    if len(headings) == 2 and (stamps.isna() | (stamps == stamps.dt.normalize())).all():
-        stamps = _with_clock(stamps, table[headings[1]].astype(str))
+    if "hour" in cells and (stamps.isna() | (stamps == stamps.dt.normalize())).all():
+        stamps = _with_clock(stamps, cells["hour"].astype(str))
+        if "minute" in cells:
+            stamps += pd.to_timedelta(pd.to_numeric(cells["minute"], errors="coerce"), unit="min")
     return _in_utc(path, stamps, zone)
 
 
-def _stamps_of_parts(table: pd.DataFrame, parts: dict[str, str]) -> pd.Series:
-    """Return timestamps from the columns whose headings `parts` gives for year, month and so on."""
-    frame = pd.DataFrame({k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()})
-    frame["month"] = _months(table[parts["month"]].astype(str))
-    frame["year"] = _full_year(frame["year"])
-    return pd.to_datetime(frame, errors="coerce")
-
-
-def _full_year(year: pd.Series) -> pd.Series:
-    """Years of two digits lie between 1970 and 2069."""
-    return year.where(year > 99, year + np.where(year < 70, 2000, 1900))
+def _date_of(year: pd.Series, month: pd.Series, day: pd.Series) -> pd.Series:
+    """Return the dates of their parts. Years of two digits lie between 1970 and 2069."""
+    year, day = (pd.to_numeric(part, errors="coerce") for part in (year, day))
+    year = year.where(year > 99, year + np.where(year < 70, 2000, 1900))
+    parts = pd.DataFrame({"year": year, "month": _months(month), "day": day})
+    return pd.to_datetime(parts, errors="coerce")
 
 
 def _months(cells: pd.Series) -> pd.Series:
@@ -123,19 +130,25 @@ def _months(cells: pd.Series) -> pd.Series:
 def _with_clock(dates: pd.Series, clock: pd.Series) -> pd.Series:
     """Return dates plus their times of day, such as 13:00, 1:00 PM, 13, 1300 or 13:00+01:00."""
     index, texts = pd.factorize(clock.fillna("?"))
-    if texts.str.fullmatch(r"\d{3,4}").any():
-        texts = texts.str.zfill(4).str.replace(r"^(\d\d)(\d\d)$", r"\1:\2", regex=True)
-    parts = pd.Series(texts).replace("", "0").str.replace(r"^(\d+)\.0$", r"\1", regex=True)
-    hour, minute, second, half, zone = (part for _, part in parts.str.extract(_CLOCK).items())
-    hour = hour.astype(float)
-    hour = hour.where(half.isna(), hour % 12 + 12 * half.isin(["PM", "pm"]))
-    seconds = 3600 * hour + 60 * minute.astype(float).fillna(0) + second.astype(float).fillna(0)
-    if zone.notna().any():  # the times without a zone are then ambiguous
-        zoned = "1970-01-01T00:00" + zone.replace("UTC", "Z")
-        midnight = pd.to_datetime(zoned, format="ISO8601", errors="coerce", utc=True)
-        seconds += (midnight - pd.Timestamp(0, tz="UTC")).dt.total_seconds()
-        dates = dates.dt.tz_localize(None).dt.tz_localize("UTC")
-    return dates + pd.to_timedelta(seconds.to_numpy()[index], unit="s")
+    # Among times such as 1300, the number 30 is half past midnight.
+    digits = max((len(text) for text in texts if text.isdigit()), default=0)
+    padded = (t.zfill(digits + digits % 2) if t.isdigit() else t or "0" for t in texts)
+    seconds, offset = np.transpose([_time_of_day(text) for text in padded])
+    if np.isfinite(offset).any():  # the times without a zone are then ambiguous
+        seconds, dates = seconds - offset, dates.dt.tz_localize(None).dt.tz_localize("UTC")
+    return dates + pd.to_timedelta(seconds[index], unit="s")
+
+
+def _time_of_day(text: str) -> tuple[float, float]:
+    """Return the seconds since midnight, and those by which a stated zone is ahead of UTC."""
+    if not (match := _CLOCK.fullmatch(text)):
+        return np.nan, np.nan
+    day, hour, minute, second, half, zone, sign, zone_hour, zone_minute = match.groups("")
+    hours = int(hour) % 12 + 12 * (half.lower() == "p") if half else int(hour) + 24 * bool(day)
+    seconds = 3600 * hours + 60 * int(minute or 0) + float(second.replace(",", ".") or 0)
+    if sign:
+        return seconds, int(f"{sign}1") * (3600 * int(zone_hour) + 60 * int(zone_minute or 0))
+    return seconds, 0.0 if zone.upper() in ("Z", "UTC", "GMT") else np.nan
 
 
 def _in_utc(path: Path, stamps: pd.Series, zone: str) -> np.ndarray:
@@ -153,27 +166,6 @@ def _in_utc(path: Path, stamps: pd.Series, zone: str) -> np.ndarray:
     else:
         local = stamps
     return local.dt.tz_convert("UTC").dt.tz_localize(None).to_numpy(dtype="datetime64[ns]")
-
-
-def _time_parts(table: Iterable[str]) -> dict[str, str]:
-    """Return the headings of year, month, day, hour and minute where each has a column.
-
-    Returns
-    -------
-    dict of str
-        Heading by part, empty without them.
-    """
-    headings_by_name = defaultdict(list)
-    for heading in sorted(table):  # capitals first
-        headings_by_name[split_heading(heading.strip("# "))[0]].append(heading)
-    parts: dict[str, str] = {}
-    for part, names in TIME_PARTS.items():  # of MM and mm, the first is the month
-        candidates = (
-            h for name in names for h in headings_by_name[name] if h not in parts.values()
-        )
-        if chosen := next(candidates, None):
-            parts[part] = chosen
-    return parts if {"year", "month", "day"} <= set(parts) else {}
 
 
 def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[str]) -> pd.Series:
@@ -224,19 +216,15 @@ def _dates(path: Path, text: pd.Series, day_first: bool | None) -> pd.Series:
     """
     index, dates = pd.factorize(text.fillna("? ? ?"))
     first, second, third = (pd.Series(dates).str.split(r"[-/., ]+").str[k] for k in range(3))
-    numbers = [pd.to_numeric(part, errors="coerce") for part in (first, second, third)]
+    numbers = [pd.to_numeric(part, errors="coerce") for part in (first, second)]
     if (numbers[0] > 31).mean() > 0.5:
-        year, month, day = numbers[0], second, numbers[2]
-    else:
-        if numbers[0].isna().all() or numbers[1].isna().all():  # the name of a month
-            day_first = numbers[1].isna().all()
-        elif day_first is None and max(numbers[0].max(), numbers[1].max()) > 12:
-            day_first = numbers[0].max() > 12
-        elif day_first is None:
-            hint = "Write them with the year first, as in 2020-02-01"
-            raise FormatError(path, None, "unambiguous dates", dates[0], hint)
-        year, month, day = (
-            (numbers[2], second, numbers[0]) if day_first else (numbers[2], first, numbers[1])
-        )
-    parts = pd.DataFrame({"year": _full_year(year), "month": _months(month), "day": day})
-    return pd.Series(pd.to_datetime(parts, errors="coerce").to_numpy()[index], text.index)
+        return pd.Series(_date_of(first, second, third).to_numpy()[index], text.index)
+    if numbers[0].isna().all() or numbers[1].isna().all():  # the name of a month
+        day_first = numbers[1].isna().all()
+    elif day_first is None and max(numbers[0].max(), numbers[1].max()) > 12:
+        day_first = numbers[0].max() > 12
+    elif day_first is None:
+        hint = "Write them with the year first, as in 2020-02-01"
+        raise FormatError(path, None, "unambiguous dates", dates[0], hint)
+    month, day = (second, first) if day_first else (first, second)
+    return pd.Series(_date_of(third, month, day).to_numpy()[index], text.index)

@@ -19,8 +19,9 @@ from fowtio.formats.units import channel_unit, split_unit
 from fowtio.lazy import pd
 
 _DAY = 86400.0  # s
-_AFTER_NAME = re.compile(r"(.+?)(?: / | in |(?<=[^\W\d]),? (?=[sm]$|(?!min$)\S\S+$))(.+)")
-_SUFFIX = re.compile(r"_(ms|sec|[cm]m|ft|deg|rad|[kM]Nm?|Nm|rpm|[kM]W)$")  # one letter is ambiguous
+_UNIT = "ms|sec|[cm]m|ft|deg|rad|[kM]Nm?|Nm|rpm|[kM]W"  # that can hardly be a part of a name
+_AFTER_NAME = re.compile(rf"(.+?)(?: / | in |,? (?=(?:{_UNIT}|m/s)$)|(?<=[^\W\d]) (?=[sm]$))(.+)")
+_SUFFIX = re.compile(rf"_({_UNIT})$")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -33,6 +34,8 @@ class Columns:
         A table without headings has the names "1", "2" and so on. A unit may be empty.
     values : (n, c) array
         NaN where a value is missing. Time stamps are seconds from the first row.
+    omitted : tuple of str
+        Names of the columns without numbers.
     notes : tuple of str
         What was omitted or assumed.
     reading : tuple of (str, str)
@@ -44,6 +47,7 @@ class Columns:
     units: tuple[str, ...]
     values: np.ndarray
     description: str = ""
+    omitted: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     reading: tuple[tuple[str, str], ...] = ()
 
@@ -122,6 +126,8 @@ def _of_frame(frame: pd.DataFrame) -> Columns:
 
 def columns_of(table: Table, *, small: bool = False) -> Columns:
     """Return the columns of numbers in a table; `small` is that of `Table.decimals`."""
+    if not table.lines:
+        raise table.error(None, "rows below the headings", "only comments")
     names, units = map(list, zip(*map(_with_unit, table.names, table.units), strict=True))
     omitted = []
     if (values := table.plain_numbers()) is not None:
@@ -136,7 +142,9 @@ def columns_of(table: Table, *, small: bool = False) -> Columns:
                 units[k] = "s"
             elif cells[k][0].endswith("%"):
                 units[k] = "%"
-        omitted = [names[k] or k + 1 for k, c in enumerate(cells) if k not in numeric and any(c)]
+        omitted = [
+            names[k] or str(k + 1) for k, c in enumerate(cells) if k not in numeric and any(c)
+        ]
     notes = [f"columns without numbers are omitted: {listed(omitted)}"] if omitted else []
     understood = replace(table, names=tuple(names), units=tuple(units))
     return Columns(
@@ -145,6 +153,7 @@ def columns_of(table: Table, *, small: bool = False) -> Columns:
         units=tuple(units[k] for k in numeric),
         values=values,
         description=table.title,
+        omitted=tuple(omitted),
         notes=(*table.omissions(), *notes, *table.notes()),
         reading=tuple(understood.describe(dict.fromkeys(numeric, ""))),
     )

@@ -13,6 +13,7 @@ import numpy as np
 from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import as_cell
+from fowtio.formats.metocean.times import is_time
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.tables.cells import CODES, missing_codes
@@ -130,12 +131,13 @@ def _recognises(path: Path, head: bytes) -> bool:
         return False
     if (index := _time_column(table)) is None:  # without headings, the first column is the time
         is_table = path.suffix.lower() in (".csv", ".tsv", ".txt", ".xlsx")
-        return is_table and table.names[0].isdigit() and table.values[0, 0] == 0
+        return is_table and all(map(str.isdigit, table.names)) and table.values[0, 0] == 0
 
-    # A metocean record has dates such as 20200131, or a long first time step.
+    # A metocean record has dates such as 20200131 or beside their hours, or a long first time step.
     _, to_seconds = channel_unit(table.units[index]) or ("", 1.0)
     time = table.values[:2, index] * to_seconds
-    is_date = not table.units[index] and time[0] > _COMPACT_DATE
+    has_dates = time[0] > _COMPACT_DATE or any(map(is_time, table.omitted))
+    is_date = not table.units[index] and has_dates
     return not is_date and bool(np.ptp(time) < _METOCEAN_STEP)
 
 

@@ -16,7 +16,7 @@ REMARKS = re.compile(
     re.IGNORECASE,
 )
 """Headings of columns that change no result."""
-TOTAL = re.compile(r"(sum|summe|total|all|gesamt|σ|∑)\W*", re.IGNORECASE)
+TOTAL = re.compile(r"(sum|summe|(sub|grand )?total( \w+)?|all|gesamt|σ|∑)\W*", re.IGNORECASE)
 SPREADSHEET_ERROR = re.compile(r"#[A-Z/0]+[!?]?")  # such as #N/A and #DIV/0!
 _NINES = (99.0, 99.9, 99.99, 999.0, 999.9, 999.99, 9999.0, 9999.9, 9999.99, 99999.0, 999999.0)
 _LIMITS = (32767.0, 32768.0, 1e20, 1e30, 1e36, 9.969209968386869e36, 9.9e37, 3.4028235e38)
@@ -30,14 +30,14 @@ TIME_STAMP = re.compile(
 )
 SPACES = " \N{NO-BREAK SPACE}\N{NARROW NO-BREAK SPACE}"  # which may separate thousands
 _NUMBER = re.compile(
-    r"[-+\N{MINUS SIGN}]?(\d+([\xa0\u202f]\d{3})*(\.\d*|,\d+)?|[.,]\d+)([eEdD][-+]?\d+)?( ?%)?"
+    r"[-+\N{MINUS SIGN}]?(\d+([\xa0\u202f]\d{3})*(\.\d*|,\d+)?|[.,]\d+)([eEdD][-+]?\d+)?(\s?%)?"
 )
 _GROUPED = r"[-+]?[1-9]\d{{0,2}}\{}\d{{3}}"  # with the decimal sign or the separator of thousands
 
 
 def split(line: str, separator: str) -> list[str]:
-    """Return the cells of a line, keeping quoted cells whole."""
-    if '"' not in line or len(line) > csv.field_size_limit():
+    """Return the cells of a line, keeping quoted cells whole. A lone quotation mark is text."""
+    if '"' not in line or line.count('"') % 2 or len(line) > csv.field_size_limit():
         return line.split() if separator == " " else list(map(str.strip, line.split(separator)))
     line = line.replace("\t", " ") if separator == " " else line
     cells = csv.reader([line.strip(" ")], delimiter=separator, skipinitialspace=True)
@@ -82,6 +82,6 @@ def ambiguous_number(cells: str, usual_sign: str) -> str | None:
         return match and match[0]
 
     signs = [sign for sign in ".," if sign in cells]
-    shown = [s for s in signs if first(rf"(?!{_GROUPED.format(s)}$)[-+]?\d*\{s}\d+\S*( ?%)?")]
+    shown = [s for s in signs if first(rf"(?!{_GROUPED.format(s)}$)[-+]?\d*\{s}\d+\S*(\s?%)?")]
     doubtful = [sign for sign in signs if (shown or [usual_sign]) != [sign]]
     return next(filter(None, (first(_GROUPED.format(s) + r"([.,]\d+)*") for s in doubtful)), None)

@@ -216,8 +216,8 @@ def _grid(lines: Sequence[str], separators: Sequence[str]) -> _Grid | None:
     columns = zip(*(row for row in rows if len(row) == width), strict=True)
     numeric = [k for k, cells in enumerate(columns) if _is_numeric(cells)]
     # Separators at the ends of the lines make no columns.
-    while not any(any(split(x, separator)[width - 1 :]) for x in (*lines[:SAMPLE], *sample)):
-        width -= 1
+    filled = (k for x in (*lines[:SAMPLE], *sample) for k, c in enumerate(split(x, separator)) if c)
+    width = min(width, max(filled) + 1)
     return _Grid(separator, width, numeric) if len(numeric) > 1 else None
 
 
@@ -247,7 +247,8 @@ def _names(lines: Sequence[str], grid: _Grid) -> tuple[int, list[str]]:
         cells = grid.headings(lines[k])
         used = [_bare(cells[column]) for column in grid.numeric] if cells else [""]
         # A line holds units if its first cell, or most of its cells, are known units.
-        if not has_units and (is_unit(used[0]) or 2 * sum(map(is_unit, used)) > len(used)):
+        are_most_units = 2 * sum(map(is_unit, used)) > len(used) and used[0].lower() != "time"
+        if not has_units and (is_unit(used[0]) or are_most_units):
             has_units = True
         elif 2 * sum(map(bool, used)) > len(used):
             return k, cells

@@ -57,7 +57,8 @@ def text_sheet(path: Path, lines: Sequence[str] | None = None) -> Sheet:
     for start in [k for k, line in enumerate(lines) if '"' in line and line.count('"') % 2]:
         following = range(start + 1, min(start + _MAX_BREAKS, len(lines)))
         end = next((k for k in following if lines[k].count('"') % 2), start)
-        if _OPEN_QUOTE.search(lines[start]):
+        # Ditto marks open a quotation in each of their rows.
+        if _OPEN_QUOTE.search(lines[start]) and not _OPEN_QUOTE.search(f"x{lines[end]}"):
             lines[start : end + 1] = [" ".join(lines[start : end + 1])] + [""] * (end - start)
     return Sheet(path=path, lines=lines)
 

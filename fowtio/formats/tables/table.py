@@ -28,8 +28,9 @@ from fowtio.formats.tables.sheets import Sheet, is_workbook, text_sheet, workboo
 from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
 from model.reuse import cached_property
 
-_DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+| ?%)?$)", re.MULTILINE)
+_DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+|[^\S\n]?%)?$)", re.MULTILINE)
 _THOUSANDS = re.compile(rf"(?<=\d)[{SPACES}](?=\d{{3}}\b)")
+_THREE_DECIMALS = re.compile(r"(?:[-+]?\d+[.,]\d{3}(?:\n|\Z)){50,}+")
 _TWO_NUMBERS = re.compile(r"\d[\s,;|]+[-+.]?\d")
 _NO_NAME = re.compile(r"\d[\d\W]*")
 
@@ -78,7 +79,7 @@ class Table:
                 # A decimal comma moves the cells to the right, and the last one may be empty.
                 is_shifted = self.layout.separator == "," and len(row) > max(width, usual_width)
                 is_long = any(row[width - 1 if is_shifted else width :])
-                if is_long or (whole_rows and len(row) < width):
+                if is_long or (len(row) < width and (whole_rows or self.layout.separator == " ")):
                     hint = "Write decimal points, and put a text with commas in quotation marks"
                     found = self.sheet.lines[line - 1]
                     raise self.error(line, f"{width} columns", found, hint if is_long else "")
@@ -101,13 +102,8 @@ class Table:
         """
         texts = ["\n".join(cells).replace("\N{MINUS SIGN}", "-") for cells in columns]
         texts = [_THOUSANDS.sub("", t) if any(s in t for s in SPACES) else t for t in texts]
-        cells = "\n".join(texts)
-        usual_sign = "," if self.layout.separator == ";" else "."
-        # A workbook writes its numbers with points, so only its texts can be ambiguous.
-        doubtful = cells.replace(".", "..") if self.sheet.name else cells
-        if ambiguous := not small and ambiguous_number(doubtful, usual_sign):
-            plain, decimal = re.sub("[.,]", "", ambiguous, count=1), ambiguous + "0"
-            hint = f"Save the table without thousands separators: write {plain} or {decimal}"
+        if ambiguous := not small and self._ambiguous(texts):
+            hint = "Save it without thousands separators; if these are decimals, add a zero to one"
             expected = "one decimal sign throughout, and no separator of thousands"
             raise self.error(
                 _line_of(ambiguous, columns, lines or self.lines), expected, ambiguous, hint
@@ -117,6 +113,17 @@ class Table:
             (_DECIMAL_COMMA.sub(".", text) if "," in text else text).split("\n")[: len(column)]
             for text, column in zip(texts, columns, strict=True)
         ]
+
+    def _ambiguous(self, texts: Sequence[str]) -> str | None:
+        """Return a number that may have a separator of thousands, given the lines of columns."""
+        # A long column that has three digits after a sign throughout shows its decimals.
+        shown = [f"0{text[-4]}0" for text in texts if _THREE_DECIMALS.fullmatch(text)]
+        cells = "\n".join([*texts, *shown])
+        if self.sheet.name:  # its numbers have points, and no zero at the end of their decimals
+            return ambiguous_number(re.sub(r"(?m)\.(?!\d\d0$)", "..", cells), ".")
+        # Spreadsheets of any language write tabs. Programs that write records use points.
+        by_separator = {";": ",", "\t": "" if self.layout.known else "."}
+        return ambiguous_number(cells, by_separator.get(self.layout.separator, "."))
 
     def require_values(self, columns: Sequence[Sequence[str]], lines: Sequence[int] = ()) -> None:
         """Raise FormatError if some columns have a formula without a stored value."""
@@ -128,11 +135,11 @@ class Table:
         """Return all cells (rows, columns) quickly, if they are plain numbers. Else return None."""
         rows = [self.sheet.lines[line - 1] for line in self.lines]
         separator = self.layout.separator
-        sample = [cell for line in self.lines[:SAMPLE] for cell in self.row(line)]
-        if ambiguous_number("\n".join(sample), "," if separator == ";" else "."):
-            return None
-        if separator != "," and not any("." in row for row in rows):
-            rows = [row.replace(",", ".") for row in rows]
+        if separator != ",":
+            text = "\n".join(rows)
+            if self._ambiguous([text.replace(separator, "\n").replace(" ", "\n")]):
+                return None
+            rows = rows if "." in text else text.replace(",", ".").split("\n")
         with suppress(ValueError):
             values = np.loadtxt(
                 rows, delimiter=separator.strip(" ") or None, comments=None, ndmin=2
@@ -159,14 +166,14 @@ class Table:
         texts = []
         if others := [repr(table.sheet.name) for table in self.other_sheets]:
             texts.append(
-                f"only the sheet {self.sheet.name!r} is read, and not {listed(others)}. To use"
-                " another sheet, copy its rows into this one; hide it if it does not matter"
+                f"the similar tables on these sheets are not read: {listed(others)}. Copy their"
+                f" rows into the sheet {self.sheet.name!r}, or hide them if they do not matter"
             )
         rows = [k for k in self.left_out if _is_struck_out(self.row(k), len(self.headings))]
         if rows:
             texts.append(
-                f"the rows in lines {listed(rows)} are left out as comments. Put a name with # in"
-                " quotation marks, or confirm a comment by a blank after the #"
+                f"the rows in lines {listed(rows)} are left out as comments. Put such a name in"
+                " quotation marks, or confirm a comment by a blank after its sign"
             )
         return texts
 
@@ -317,7 +324,11 @@ def _data_lines(lines: Sequence[str], layout: Layout) -> list[int]:
 
     def is_row(line: str) -> bool:
         if line.startswith(COMMENT):
-            is_name = has_names and re.match(r"#\d|[%!]", line)
+            is_name = (
+                has_names
+                and re.match(r"#\d+[a-z]?(?![\w.])|[%!]", line)
+                and _TWO_NUMBERS.search(line)
+            )
             return bool(is_name) and len(split(line, separator)) >= width
         if _TWO_NUMBERS.search(line):
             return True

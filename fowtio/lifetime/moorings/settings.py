@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import ModelError
-from fowtio.formats.tables.table import read_table
+from fowtio.formats.tables.table import Table, read_table
 from fowtio.progress import log
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
 from fowtio.study.schemas.schema import Schema, TableSchema, entries
@@ -99,6 +99,7 @@ class MooringSettings(DesignLimits):
         return "given by the user" if self.is_stated(name) else SOURCES[name]
 
 
+_STRENGTH_COLUMNS = {column.name.lower(): column for column in entries(LineSpecification)}
 STRENGTH_FILE = Schema(
     what="table of line strengths",
     sections={"": (TableSchema("lines", "rows", "lines", entries(LineSpecification), minimum=1),)},
@@ -119,16 +120,20 @@ def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
     contents = columns.contents(STRENGTH_FILE)
     specifications = contents.rows("rows", line_specification)
     contents.raise_problems()
-    for text in (*columns.table.omissions(), *columns.notes()):
+    for text in (*columns.omissions(), *columns.table.notes()):
         log.warning(f"{path}: {text}.")
     return specifications
 
 
+def strength_table(path: Path) -> Table:
+    """Return the table of a file in which headings of line strengths are sought."""
+    units = {name: column.kind.unit for name, column in _STRENGTH_COLUMNS.items()}
+    return read_table(path, lambda name: units.get(name.lower()))
+
+
 def strength_columns(path: Path) -> NamedColumns:
     """Return the cells of a table of line strengths."""
-    known = {column.name.lower(): column for column in entries(LineSpecification)}
-    units = {name: column.kind.unit for name, column in known.items()}
-    table = read_table(path, lambda name: units.get(name.lower()))
+    table, known = strength_table(path), _STRENGTH_COLUMNS
     if not table.lines:
         raise table.error(None, "headings, and lines with their strength below them", "no rows")
     return named_columns(table, lambda name: known.get(name.lower()), list(known.values()))

@@ -219,7 +219,9 @@ class Contents:
             try:
                 out.append(make(**row))
             except (ValueError, FowtioError) as error:
-                self.problem(key, f"{next(iter(row.values()))}: {error}", row["line"])
+                first = next(iter(row.values()))
+                name = " ".join(map(str, first)) if isinstance(first, tuple) else first
+                self.problem(key, f"{name}: {error}", row["line"])
         return tuple(out)
 
 
@@ -436,8 +438,8 @@ def _table_lines(path: Path, lines: Sequence[str], start: int, names: Mapping) -
     width = 0  # number of headings; 0 until their line is read
     for i in range(start, len(lines)):
         cells = row_tokens(without_comment(lines[i]))
-        if width and len(cells) == width and re.fullmatch(r"#\d+\w?", cells[0]):
-            advice = f'If it is a row, write "{cells[0]}"; otherwise put a blank after the #'
+        if width and len(cells) == width and re.fullmatch(r"[#%]\d+\w?", cells[0]):
+            advice = f'If it is a row, write "{cells[0]}"; otherwise put a blank after its sign'
             log.warning(f"{path}, line {i + 1} is left out as a comment. {advice}.")
         if is_comment(lines[i]) or not cells:
             continue

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from math import isclose
 
 from fowtio.formats.csv_file import from_cell
@@ -13,6 +14,8 @@ from fowtio.formats.text import is_number, number
 from fowtio.formats.units import unit_factor
 from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value, store_values
 from model.names import nearest
+
+_AS_REMARKS = " (a column without effect is called Remarks)"
 
 
 @dataclass(kw_only=True)
@@ -27,6 +30,8 @@ class NamedColumns:
         The line of each row.
     meanings : dict
         The names of the used columns, by their index in the table.
+    doubts : list of str
+        Sentences on the columns that are left out.
     """
 
     table: Table
@@ -34,6 +39,7 @@ class NamedColumns:
     cells: dict[str, list[str]]
     units: dict[str, str]
     meanings: dict[int, str]
+    doubts: list[str] = field(default_factory=list)
 
     def convert(self, name: str, wanted: str) -> None:
         """Convert a column to the `wanted` unit, if its own has the same dimension."""
@@ -42,13 +48,9 @@ class NamedColumns:
             self.cells[name] = [repr(number(c) * factor) if is_number(c) else c for c in cells]
             self.units[name] = wanted
 
-    def notes(self) -> list[str]:
-        """Return what is not read, and what is assumed."""
-        names = enumerate(self.table.names if self.meanings else ())
-        unused = [name for k, name in names if name and k not in self.meanings]
-        return self.table.notes() + [f"these columns have no effect: {listed(unused)}"] * bool(
-            unused
-        )
+    def omissions(self) -> list[str]:
+        """Return what is not read although it may be an input."""
+        return [*self.table.omissions(), *self.doubts]
 
     def contents(self, schema: Schema) -> Contents:
         """Return the checked values of the one table of a schema, or raise CaseError."""
@@ -59,8 +61,8 @@ class NamedColumns:
         for name in self.cells:
             unit = self.units.get(name, "")
             if name not in known:
-                hint = nearest(name, known) or f"known are {', '.join(known)} and Remarks"
-                contents.problem(table.key, f"unknown column {name!r}; {hint}", line)
+                hint = nearest(name, known) or f"known are {', '.join(known)}"
+                contents.problem(table.key, f"unknown column {name!r}; {hint}{_AS_REMARKS}", line)
             elif unit.strip("-") not in ("", wanted := known[name].kind.unit):
                 text = f"{name} is in [{unit}], expected {f'[{wanted}]' if wanted else 'no unit'}"
                 contents.problem(table.key, f"{text}; convert the column", line)
@@ -92,7 +94,8 @@ def named_columns(
     declared = []
     for k, cells in enumerate(table.columns(whole_rows=False)):
         column = column_of(table.names[k])
-        if column is None and _is_remarks(table.names[k], cells, known, is_first=k == 0):
+        if column is None and (doubt := _as_remarks(table, k, cells, known)) is not None:
+            found.doubts += filter(None, [doubt])
             continue
         name = column.name if column else table.names[k] or f"column {k + 1}"
         if name in found.cells:
@@ -111,23 +114,34 @@ def named_columns(
 
 
 def _ends_with_sums(table: Table) -> bool:
-    """Return whether the last row is called Total, and is half empty or has nothing but sums."""
+    """Return whether the last row is called Total, and has nothing but sums of the others."""
     *rows, last = map(table.row, table.lines)
-    label, *cells = filter(None, last)
-    if not TOTAL.fullmatch(label):
+    if not TOTAL.fullmatch(next(filter(None, last))):
         return False
-    columns = (
-        [number(c.replace(",", ".")) for c in column if is_number(c.replace(",", "."))]
-        for column in zip(last, *rows, strict=False)
+
+    def value(row: Sequence[str], k: int) -> float:
+        cell = "".join(row[k : k + 1]).replace(",", ".").rstrip(" %")
+        return number(cell) if is_number(cell) else 0.0
+
+    filled = [k for k in range(len(last)) if value(last, k)]
+    sums = (
+        isclose(value(last, k), sum(value(row, k) for row in rows), rel_tol=0.01) for k in filled
     )
-    is_sum = [isclose(column[0], sum(column[1:]), rel_tol=0.01) for column in columns if column]
-    return 2 * len(cells) < len(table.names) or (len(rows) > 1 and 2 * sum(is_sum) > len(is_sum))
+    return all(sums) and (len(rows) > 1 or len(filled) < 2)
 
 
-def _is_remarks(name: str, cells: Sequence[str], known: Sequence[Value], *, is_first: bool) -> bool:
-    """Return whether an unknown column can be no input: it has remarks or numbers the rows."""
-    if REMARKS.fullmatch(name) or (is_first and not name):
-        return True
+def _as_remarks(table: Table, k: int, cells: Sequence[str], known: Sequence[Value]) -> str | None:
+    """Return None if an unknown column resembles an input. Else return any doubt about it."""
+    name = table.names[k]
+    if REMARKS.fullmatch(name) or not (name or k):  # the first may number the rows
+        # A decimal comma moves the last value of a row under the next heading.
+        lines = [line for line, cell in zip(table.lines, cells, strict=True) if is_value(cell)]
+        if k and lines and table.layout.separator == ",":
+            unread = f"the numbers under {name} (lines {listed(lines)}) are not read"
+            return f"{unread}. Check these rows for decimal commas"
+        return ""
     options = {option for column in known for option in column.kind.options} - MISSING
-    has_inputs = any(is_value(cell) or cell.lower() in options for cell in cells)
-    return not has_inputs and not nearest(name, [column.name for column in known])
+    has_inputs = any(re.match(r"[-+.]?\d", cell) or cell.lower() in options for cell in cells)
+    if has_inputs or nearest(name, [column.name for column in known]):
+        return None
+    return f"the unknown column {name!r} has no effect{_AS_REMARKS}" if name and any(cells) else ""

@@ -259,7 +259,7 @@ def test_hidden_sheets_and_notes_are_passed_over_and_named(tmp_path, kind, caplo
 @each_kind
 def test_a_further_table_is_named(tmp_path, kind, caplog):
     path = saved(tmp_path, book_of(data=headed(kind), variant=headed(kind)))
-    assert "only the sheet 'data' is read, and not 'variant'" in check(kind, path) + caplog.text
+    assert "these sheets are not read: 'variant'. Copy" in check(kind, path) + caplog.text
 
 
 @each_kind
@@ -318,6 +318,12 @@ text_and_workbook = pytest.mark.parametrize("options", [{"separator": ";"}, {"wo
         {"Date": "%Y-%m-%d", "Hour": "%H"},
         {"Date": "%Y%m%d", "Time": "%H%M"},
         {"Time": "%I:%M:%S %p", "Date": "%m/%d/%Y"},
+        {"time": "%d/%m/%Y - %Hh%M"},
+        {"time": "%d.%m.%Y %H:%M:%S,000 GMT"},
+        {"time": "%Y-%m-%d %H%M%S"},
+        {"Date": "%Y-%m-%d", "Time": "%H"},
+        {"Date": "%Y-%m-%d", "Hour": "%H", "Minute": "%M"},
+        {"Jahr": "%Y", "Monat": "%m", "Tag": "%d", "Uhrzeit": "%H.%M"},
         {"Year": "%Y", "Month": "%b", "Day": "%d", "Hour": "%H"},
     ],
     ids=str,
@@ -326,7 +332,8 @@ def test_times_of_a_hindcast(tmp_path, columns, options):
     kind = KINDS["hindcast"]
     headings, *rows = headed(kind)
     rows = [[*map(row[0].strftime, columns.values()), *row[1:]] for row in rows]
-    check(kind, written(tmp_path, [[*columns, *headings[1:]], *rows], **options))
+    check(kind, path := written(tmp_path, [[*columns, *headings[1:]], *rows], **options))
+    assert "Metocean" in inspection_document(path).data["format"]
 
 
 @text_and_workbook
@@ -380,6 +387,8 @@ def test_a_code_among_similar_values_is_data(tmp_path):
             [1, 0.5, 1700],
             [3, 599.5, 1700],
         ],
+        [["Hs / Tp U=8", "(5,7]", "(7, 9]"], ["ft", "s", "s"], [1, 0.5, 1700], [3, 599.5, 1700]],
+        [["Hs in ft, Tp in s"], ["Hs / Tp U=8", 6, 8], [1, 0.5, 1700], [3, 599.5, 1700]],
         [["U=8", "", "Tp"], ["", "", 6, 8], ["Hs (ft)", 1, 0.5, 1700], ["", 3, 599.5, 1700]],
     ],
 )
@@ -404,6 +413,8 @@ def test_the_sheets_of_several_wind_speeds_are_joined(tmp_path):
         ("a,0,3,9\nb,0,2,8\nTotal,0,5,17", ["a", "b"], False),
         ("a,0,3,9\nb,0,2,8\nTotal,0,4,9", ["a", "b", "Total"], False),
         ("mild,0,3,9\n# A,0,9,13\nTotal,,,9", ["mild"], False),
+        ("mild,0,3,9\n#12ms,0,9,13", ["mild"], True),
+        ("a,0,3,9\nb,0,2,8\nAll,0,3,8", ["a", "b", "All"], False),
     ],
 )
 def test_names_and_comments(tmp_path, rows, names, warns):
@@ -417,6 +428,12 @@ def test_names_and_comments(tmp_path, rows, names, warns):
     ("text", "words"),
     [
         ("WindSpeed,Hs,Tp,Status\n8,2,9,parked", "unknown column 'Status'"),
+        ("WindSpeed,Hs,Tp,Tide\n8,2,9,+2.5 m", "unknown column 'Tide'"),
+        ("Name WindSpeed Hs Tp Hours\na 8 2 9 100\nb 8 2 100", "line 3: expected 5 columns"),
+        ("Hs/Tp 6 8\n1 10 20\n2    15", "line 3: expected 0 in the empty cells"),
+        ("Hs/Tp,,6,8\n0,1,10,20", "line 2: expected one column of classes"),
+        ("Hs/Tp,05-Jul,07-Sep\n1,10,20", "a class such as 1.5 or 1-2, found '05-Jul'"),
+        ("Hs/Tp\t6\t8\n1\t1.200\t800", "thousands"),
         ("WindSpeed,Hs,Tp,\n8,2,9,1.35", "unknown column 'column 4'"),
         ("WindSpeed,Hs,Tp,Safety\n8,2,9,#REF!", "line 2: Safety is '#REF!'"),
         ("WindSpeed,Hs,Tp,Safety\n8,2,9,\n8,2,5,9,", "line 3: expected 4 columns"),
@@ -427,3 +444,47 @@ def test_a_cell_that_may_be_an_input_is_not_dropped(tmp_path, text, words):
     (tmp_path / "a.csv").write_text(text)
     with pytest.raises(FowtioError, match=words):
         load_cases(tmp_path / "a.csv")
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("WindSpeed,Hs,Tp,Remarks\n8,1,5,7\n9,3,8,ok", "numbers under Remarks (lines 2)"),
+        ("WindSpeed,Hs,Tp,State\n8,1,7,Standstill", "unknown column 'State' has no effect"),
+    ],
+)
+def test_a_doubtful_remark_gives_a_warning(tmp_path, text, words):
+    (tmp_path / "a.csv").write_text(text)
+    alerts = read_cases([tmp_path / "a.csv"], 100.0).alerts
+    assert any(words in alert.message for alert in alerts if alert.severity == "warning")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'Name,WindSpeed,Hs,Tp,Remarks\na,8,2,7,"\nb,9,3,8,"',
+        "Name,WindSpeed,Hs,Tp\n#1,8,2,7\n#2,9,3,8",
+        ",WindSpeed,Hs,Tp\n0,8,2,7\n1,9,3,8",
+        "WindSpeed;TI;Hs;Tp\n8;14,5\xa0%;2;7\n9;12\xa0%;3;8",
+    ],
+    ids=["ditto marks", "numbered", "index of pandas", "French"],
+)
+def test_check_reads_both_rows(tmp_path, text):
+    (tmp_path / "a.csv").write_text(text, "utf-8")
+    data = inspection_document(tmp_path / "a.csv").data
+    assert (data["load cases"], data["Hs"], data["Tp"]) == ("2", "2 to 3 m", "7 to 8 s")
+
+
+def test_an_open_class_beside_centres_has_their_spacing(tmp_path):
+    values, _ = load_cases(written(tmp_path, [["Hs / Tp", 9], [1, 1], [2, 1], [">3", 1]]))
+    assert [height for _, height, *_ in values] == [1, 2, 3.5]
+
+
+def test_thousands_are_sought_in_the_whole_of_a_series(tmp_path):
+    def forces(text):
+        rows = [["Time (s)", "Force (kN)"], *([k, text(700 + k)] for k in range(400))]
+        return fowtio.read_timeseries(written(tmp_path, rows, separator=";")).data[:, 0]
+
+    assert forces(lambda value: f"{1 + value / 1000:.3f}")[-1] == 2.099
+    with pytest.raises(FowtioError, match=r"line 302: .*thousands"):
+        forces(lambda value: f"{value:,}".replace(",", "."))
