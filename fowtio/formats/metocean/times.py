@@ -56,7 +56,7 @@ def time_columns(table: pd.DataFrame) -> dict[str, str]:
         return parts
     date = [h for h in headings if h not in clocks] or headings
     has_clock = date and parts.get("hour", date[0]) != date[0]
-    clock = {k: parts[k] for k in ("hour", "minute") if has_clock and k in parts}
+    clock: dict[str, str] = {k: parts[k] for k in ("hour", "minute") if has_clock and k in parts}
     return {"date": date[0], **clock} if date else {}
 
 

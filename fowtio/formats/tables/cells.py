@@ -16,7 +16,9 @@ REMARKS = re.compile(
     re.IGNORECASE,
 )
 """Headings of columns that change no result."""
-TOTAL = re.compile(r"(sum|summe|(sub|grand )?total( \w+)?|all|gesamt|σ|∑)\W*", re.IGNORECASE)
+TOTAL = re.compile(
+    r"(sum|summe|(sub|grand )?total( \w+)?|all|gesamt|σ|\N{N-ARY SUMMATION})\W*", re.IGNORECASE
+)
 SPREADSHEET_ERROR = re.compile(r"#[A-Z/0]+[!?]?")  # such as #N/A and #DIV/0!
 _NINES = (99.0, 99.9, 99.99, 999.0, 999.9, 999.99, 9999.0, 9999.9, 9999.99, 99999.0, 999999.0)
 _LIMITS = (32767.0, 32768.0, 1e20, 1e30, 1e36, 9.969209968386869e36, 9.9e37, 3.4028235e38)

@@ -277,7 +277,7 @@ def read_table(
 
 def _required(path: Path, table: Table | None) -> Table:
     if table is None:
-        raise FormatError(path, expected="rows below the headings, of two or more numbers each")
+        raise FormatError(path, 1, "rows below the headings, of two or more numbers each")
     return table
 
 

@@ -47,7 +47,7 @@ def test_a_spectrum_from_a_file_is_that_sea(trial):
 @pytest.mark.parametrize(
     ("text", "words"),
     [
-        ("0.1 2\n0.2 x\n", "line 2: expected two numbers"),
+        ("0.1 2\n0.2 x\n", "line 2: expected numbers, found 'x'"),
         ("0.2 1\n0.1 1\n", "must rise"),
         (None, "does not exist"),
     ],
