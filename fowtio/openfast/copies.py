@@ -11,7 +11,7 @@ from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.format import read_head
-from fowtio.formats.openfast.discon import is_table
+from fowtio.formats.openfast.discon import is_rotor_table
 from fowtio.formats.openfast.edit import with_paths
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.syntax import included_files
@@ -53,7 +53,7 @@ def understood_files(deck: Deck, servodyn: Path | None, others: Iterable[Path] =
 
     if (discon := deck.library_controller) is None:
         doubtful.append(servodyn and read_input(servodyn).optional_file("DLL_InFile"))
-    elif discon.performance_file and not is_table(discon.performance_file):
+    elif discon.performance_file and not is_rotor_table(discon.performance_file):
         doubtful.append(discon.performance_file)
     # Any text can be included after the last input, so only the folder shows whose file it is.
     files = [*record.files, *others]

@@ -24,6 +24,7 @@ from fowtio.formats.openfast.linearisation import has_free_generator, root_name,
 from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.text import number_at, read_lines
 from fowtio.formats.turbine_table import read_turbine_table
+from fowtio.progress import log
 from fowtio.study.completeness import loss_alerts
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
 from fowtio.study.line_strength import LINE_STRENGTH, LineSpecification, line_specification
@@ -93,7 +94,6 @@ MASS_SOURCES = ("auto", "lin", "deck")
 IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
 _SIGNATURES = {"png": b"\x89PNG\r\n\x1a\n", "jpeg": b"\xff\xd8\xff"}
 _LARGEST_LOGO = 5e6  # bytes
-"""Types of images by suffix."""
 _DOFS = (
     *PLATFORM_DOFS,
     *TOWER_MODES,
@@ -159,11 +159,14 @@ def _read_frequencies(path: Path) -> tuple[float, ...]:
     return tuple(frequencies.tolist())
 
 
-def _read_logo(written: str, folder: Path) -> Path:
+def _read_logo(written: str, folder: Path) -> Path | None:
     path = FILE.read(written, folder)
     if path.suffix.lower() not in IMAGES:
         raise ValueError(f"known are {', '.join(IMAGES)}")
-    # The logo is embedded in reports, and a link could lead to any private file.
+    # The logo is embedded in reports, and a stranger's study could name any private image.
+    if not path.resolve().is_relative_to(folder.resolve()):
+        log.warning(f"The logo {written} is left out. Copy it into the folder of the study.")
+        return None
     if path.stat().st_size > _LARGEST_LOGO:
         raise ValueError(f"it has more than {_LARGEST_LOGO / 1e6:g} MB")
     if not _is_image(path.read_bytes(), IMAGES[path.suffix.lower()]):
@@ -202,7 +205,11 @@ _AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))
 _DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "quasi_static"))
 _SURFACE, _SWITCH = choice(SURFACE_DRAG), choice(("deck", "yes", "no"))
 _LOGO = Kind(
-    expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write, path=True
+    expected="an existing PNG, JPEG or SVG image",
+    read=_read_logo,
+    write=FILE.write,
+    path=True,
+    local=True,
 )
 _ROTOR_LOADS, _INFLOW = choice(("blades", "table")), choice(("deck", "dynamic", "equilibrium"))
 _TURBINE_MODEL = choice(("auto", "blades", "matrices"))
@@ -330,7 +337,7 @@ class Commission:
     project: str = entry("Project", TEXT, "project, on the first page of reports", "")
     revision: str = entry("Revision", TEXT, "revision of the reports", "")
     author: str = entry("Author", TEXT, "author of the reports", "")
-    logo: Path | None = entry("Logo", _LOGO, "image on the first page of reports", None)
+    logo: Path | None = entry("Logo", _LOGO, "image in the study's folder, for the reports", None)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

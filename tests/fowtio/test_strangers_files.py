@@ -89,6 +89,18 @@ def test_a_logo_must_be_an_image(oc4_folder, tmp_path, name):
         fowtio.load(study_with_logo(oc4_folder, tmp_path / name))
 
 
+@pytest.mark.parametrize("name", ["link.svg", "linked/drawing.svg", "../drawing.svg"])
+def test_a_logo_from_another_folder_is_left_out(oc4_folder, tmp_path, name, caplog):
+    (tmp_path / "drawing.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg"/>', "utf-8")
+    (folder := tmp_path / "study").mkdir()
+    (folder / "link.svg").symlink_to("../drawing.svg")
+    (folder / "linked").symlink_to("..")
+    study = study_with_logo(oc4_folder, folder / "logo.svg")
+    study.write_text(study.read_text("utf-8").replace("logo.svg", name), "utf-8")
+    assert fowtio.load(study).commission.logo is None
+    assert "Copy it into the folder of the study" in caplog.text
+
+
 def test_a_logo_is_listed_among_the_inputs(oc4_folder, tmp_path):
     logo = tmp_path / "logo.svg"
     logo.write_text('<svg xmlns="http://www.w3.org/2000/svg"/>', "utf-8")
@@ -117,6 +129,7 @@ def test_a_new_study_gets_only_the_inputs_of_the_turbine(oc4_folder, tmp_path):
     ("name", "pattern", "private"),
     [
         ("DISCON.IN", '"rotor.txt"', '"../private.txt"'),
+        ("DISCON.IN", '"rotor.txt"', '"../prices.csv"'),
         ("ServoDyn.dat", '"DISCON.IN"', '"../private.txt"'),
         ("ServoDyn.dat", r"\Z", '\n@"../private.txt"\n'),
         ("AeroDyn_Blade.dat", r"\Z", '\n@"../private.txt"\n'),
@@ -125,6 +138,7 @@ def test_a_new_study_gets_only_the_inputs_of_the_turbine(oc4_folder, tmp_path):
 def test_a_file_that_is_only_opened_is_not_copied(oc4_folder, tmp_path, name, pattern, private):
     deck = shutil.copytree(oc4_folder / "input", tmp_path / "deck")
     (tmp_path / "private.txt").write_text(SECRET, "utf-8")
+    (tmp_path / "prices.csv").write_text(f"{SECRET}\n2021,9\n2022,6\n2023,1\n", "utf-8")
     text, count = re.subn(pattern, private, (deck / name).read_text("utf-8"))
     assert count
     (deck / name).write_text(text, "utf-8")

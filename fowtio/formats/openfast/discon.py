@@ -26,6 +26,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_text
 from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file_or_beside, is_number, number, read_lines
 from model.turbine.control.controller import (
     FLOATING_HIGH_PASS,
@@ -84,7 +85,8 @@ def read_discon(path: str | Path) -> Discon:
         The file is not ROSCO's, or an input that the controller needs is missing or invalid.
     """
     try:
-        return _discon(read_parameters(Path(path)))
+        written = parameters_of_lines(Path(path), read_lines(path))
+        return _discon(read_parameters(Path(path)), is_current=written.has("F_VSRefSpdCornerFreq"))
     except FormatError as error:
         raise _with_version(error, Path(path)) from None
 
@@ -105,7 +107,7 @@ def _with_version(error: FormatError, path: Path) -> FormatError:
     return FormatError(path, error.line, error.expected, error.found, hint)
 
 
-def _discon(file: InputFile) -> Discon:
+def _discon(file: InputFile, *, is_current: bool) -> Discon:
     """Return the controller of a file with the names and meanings of ROSCO 2.10."""
     gear_ratio = file.number("WE_GearboxRatio", 1.0)
     pitch = _pitch_control(file, gear_ratio)
@@ -123,7 +125,7 @@ def _discon(file: InputFile) -> Discon:
         held_pitch=pitch.fine,
         torque=_torque_control(file, gear_ratio),
         smoother=smoother,
-        estimator=_estimator(file),
+        estimator=_estimator(file, is_current=is_current),
         floating=_floating_feedback(file),
         tower_damper=_tower_damper(file),
         source=str(file.path),
@@ -170,11 +172,15 @@ def write_parameters(path: Path, folder: Path) -> Path:
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
             table = find_file_or_beside(file.path.parent, file.text(name, "")) or file.file(name)
-            if is_table(table):
+            is_rotor = name == "PerfFileName"
+            if is_rotor_table(table) if is_rotor else _is_own_table(table, path):
                 copy_path(table, path_inside(folder, f"{name}.txt"))
                 values[name] = f'"{name}.txt"'
             elif file.integer(mode, 0):
-                raise FormatError(table, expected=f"a table of numbers for {name}", found="text")
+                expected = (
+                    "a rotor performance table" if is_rotor else f"numbers beside {path.name}"
+                )
+                raise FormatError(table, expected=f"{expected} for {name}", found="another file")
             else:
                 values[name] = '"unused"'
 
@@ -188,14 +194,21 @@ def write_parameters(path: Path, folder: Path) -> Path:
     return write_file(path_inside(folder, "DISCON.IN"), text + "\n")
 
 
-def is_table(path: Path) -> bool:
-    """Return whether a file can be one of ROSCO's tables, and not some private text.
+def is_rotor_table(path: Path) -> bool:
+    """Return whether a file is a rotor performance table, and not some private text."""
+    try:
+        read_rotor_table(path)
+    except FormatError:
+        return False
+    return True
 
-    Apart from comments, most lines of a table consist of numbers.
-    """
-    rows = (line.replace(",", " ").split() for line in read_lines(path))
+
+def _is_own_table(table: Path, parameters: Path) -> bool:
+    """Return whether a file can hold open-loop commands: mostly numbers, in ROSCO's folder."""
+    rows = (line.replace(",", " ").split() for line in read_lines(table))
     is_numeric = [all(map(is_number, row)) for row in rows if row and row[0][0] not in "#!"]
-    return 2 * sum(is_numeric) > len(is_numeric)
+    is_beside = table.resolve().is_relative_to(parameters.resolve().parent)
+    return is_beside and 2 * sum(is_numeric) > len(is_numeric)
 
 
 def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
@@ -483,14 +496,17 @@ def _torque_control(file: InputFile, gear_ratio: float) -> TorqueControl:
     )
 
 
-def _estimator(file: InputFile) -> WindEstimator:
-    """Return ROSCO's wind speed estimator with the filters of its inputs and its output."""
+def _estimator(file: InputFile, *, is_current: bool) -> WindEstimator:
+    """Return ROSCO's wind speed estimator with the filters of its inputs and its output.
+
+    Since 2.10 (`is_current`), the measured wind is filtered at a tenth of the corner frequency.
+    """
     corner = file.number("F_WECornerFreq")
     wind, pole = _table(file, "WE_FOPoles_N", "WE_FOPoles_v", "WE_FOPoles")
     return WindEstimator(
         kind={1: "immersion", 2: "kalman"}.get(file.integer("WE_Mode", 0), "filter"),
         gain=file.number("WE_Gamma", 0.0),
-        measured=low_pass(corner),
+        measured=low_pass(corner / 10 if is_current else corner),
         output=low_pass(corner),
         torque=low_pass(file.number("F_LPFCornerFreq"), _SCHEDULE_DAMPING),
         pole_wind=wind,

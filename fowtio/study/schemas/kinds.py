@@ -37,6 +37,8 @@ class Kind:
         Words that are values, though they may stand for "not given" elsewhere.
     path : bool
         Whether a value other than the `options` is a path from the folder of the file.
+    local : bool
+        Whether that path must lie within the folder, so that a copy of the file elsewhere omits it.
     text : bool
         Whether a value is kept as it is written, even if it looks like a number.
     """
@@ -47,6 +49,7 @@ class Kind:
     unit: str = ""
     options: tuple[str, ...] = ()
     path: bool = False
+    local: bool = False
     text: bool = False
 
 

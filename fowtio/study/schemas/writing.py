@@ -89,6 +89,8 @@ class EditedFile:
             item = schema.items()[name]
             if isinstance(item, Value):
                 rebase_paths(item, line, index=0, text=written)
+                if item.kind.local and old_folder != Path():
+                    self.remove(item)
                 continue
             header, _, rows = self._table(name)
             for column in (c for c in item.columns if c.name.lower() in header):
