@@ -39,6 +39,7 @@ def tower_and_top_mass(structure: TurbineStructure) -> TurbineMass:
     tower, top = structure.tower, rotor_nacelle(structure)
     height = tower.base_height + tower.station * tower.length
     moment = np.trapezoid(tower.mass_density * height, height)
+    moment += tower.point_mass @ (tower.base_height + tower.point_station * tower.length)
     mass = float(top.mass + tower.mass)
     centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
     forward = top.mass * top.centre[0] / mass

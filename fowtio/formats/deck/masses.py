@@ -41,25 +41,11 @@ def with_controls(
 
 
 def _with_tower_mass(tower: Tower, control: StructuralControl) -> Tower:
-    """Return a tower with the mass of a structural control added to the element at its height.
-
-    The added mass per length is a triangle whose area is the mass. It peaks at the centre of that
-    element and is zero at the centres of the adjacent ones.
-    """
-    step = 1 / tower.nodes  # positions are fractions of the tower's length
-    element = np.clip(control.position[2] / tower.length // step, 0, tower.nodes - 1)
-    corners = (element + 0.5 + np.array([-1, 0, 1])) * step
-    inside = corners[(corners >= 0) & (corners <= 1)]
-    station = np.union1d(tower.station, inside)
-    peak_density = control.mass / (tower.length * step)
-    density = np.interp(station, tower.station, tower.mass_density)
-    density += np.interp(station, corners, [0.0, peak_density, 0.0], left=0.0, right=0.0)
+    """Return a tower with the mass of a structural control at its height."""
     return replace(
         tower,
-        station=station,
-        mass_density=density,
-        stiffness_fa=np.interp(station, tower.station, tower.stiffness_fa),
-        stiffness_ss=np.interp(station, tower.station, tower.stiffness_ss),
+        point_station=np.append(tower.point_station, control.position[2] / tower.length),
+        point_mass=np.append(tower.point_mass, control.mass),
     )
 
 

@@ -284,7 +284,9 @@ def _axial_loads(loads: LoadTable, wanted: np.ndarray) -> np.ndarray:
     if not wanted.any():
         return at_base
     mass_density = np.interp(wanted, tower.station, tower.mass_density)
-    mass_below = scipy.integrate.cumulative_trapezoid(mass_density, wanted, initial=0.0)[:, None]
+    mass_below = scipy.integrate.cumulative_trapezoid(mass_density, wanted, initial=0.0)
+    points_below = tower.point_mass.sum() - tower.point_mass_above(wanted)
+    mass_below = (mass_below * tower.length + points_below)[:, None]
     return at_base + (largest("YawBrFzp", "YawBrMzp") - at_base) * mass_below / mass_below[-1]
 
 

@@ -43,6 +43,8 @@ class Tower:
         Number of elements.
     material : (float, float) or None
         Density [kg/m³] and Young's modulus [Pa], if the tower was made from its diameter and wall.
+    point_station, point_mass : (points,) array
+        Fractions of the height [-] and masses [kg] of parts that add no stiffness.
 
     Raises
     ------
@@ -61,6 +63,8 @@ class Tower:
     stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(4))
     nodes: int = 20
     material: tuple[float, float] | None = None
+    point_station: NDArray = field(default_factory=lambda: np.zeros(0))
+    point_mass: NDArray = field(default_factory=lambda: np.zeros(0))
 
     def __post_init__(self) -> None:
         freeze(
@@ -72,6 +76,8 @@ class Tower:
             modes=(4, 5),
             damping_ratio=(4,),
             stiffness_tuner=(4,),
+            point_station=("p",),
+            point_mass=("p",),
         )
         if self.top_height <= self.base_height:
             raise ValueError(
@@ -87,8 +93,18 @@ class Tower:
 
     @property
     def mass(self) -> float:
-        """Integral of the mass per length [kg]."""
-        return float(np.trapezoid(self.mass_density, self.station)) * self.length
+        """Integral of the mass per length, and the point masses [kg]."""
+        distributed = np.trapezoid(self.mass_density, self.station) * self.length
+        return float(distributed + self.point_mass.sum())
+
+    def point_mass_of(self, elements: int) -> NDArray:
+        """Return the point masses (elements,) [kg] that lie in each of some equal elements."""
+        element = np.clip(self.point_station * elements, 0, elements - 1).astype(int)
+        return np.bincount(element, self.point_mass, elements)
+
+    def point_mass_above(self, station: ArrayLike) -> NDArray:
+        """Return the point masses (...) [kg] above fractions of the height (...)."""
+        return np.less.outer(station, self.point_station) @ self.point_mass
 
     @property
     def highest_deck(self) -> float:
@@ -185,6 +201,7 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
     step = tower.length / tower.nodes
     x = (np.arange(tower.nodes) + 0.5) / tower.nodes
     mass = np.interp(x, tower.station, tower.mass_density) * step
+    mass += tower.point_mass_of(tower.nodes)
     shape = polynomial(coefficients, x)
     slope = polynomial(coefficients, x, derivative=1) / length
     curvature = polynomial(coefficients, x, derivative=2) / length**2

@@ -327,6 +327,8 @@ def _plane_matrices(
     station = (np.arange(elements)[:, None] + fractions) / elements
     element_dofs = 2 * np.arange(elements)[:, None] + np.arange(4)
 
+    point_density = tower.point_mass_of(elements)[:, None] / length
+
     def assembled(factor: NDArray, functions: NDArray) -> NDArray:
         """Return ∫ factor f fᵀ dz, given the factor (elements, points) and f (points, 4)."""
         per_element = np.einsum("eg,g,gi,gj->eij", factor, weights, functions, functions)
@@ -335,7 +337,7 @@ def _plane_matrices(
         return matrix
 
     return (
-        assembled(np.interp(station, tower.station, tower.mass_density), shape),
+        assembled(np.interp(station, tower.station, tower.mass_density) + point_density, shape),
         assembled(np.interp(station, tower.station, rigidity), curvature),
         assembled(head_mass + _mass_above(tower, station), slope),
     )
@@ -351,14 +353,16 @@ def _mass_above(tower: Tower, station: NDArray) -> NDArray:
     cumulative = scipy.integrate.cumulative_trapezoid(density, knots, initial=0)
     below = np.clip(np.searchsorted(knots, station, side="right") - 1, 0, len(knots) - 2)
     from_knot = (density[below] + np.interp(station, knots, density)) / 2 * (station - knots[below])
-    return tower.length * (cumulative[-1] - cumulative[below] - from_knot)
+    distributed = tower.length * (cumulative[-1] - cumulative[below] - from_knot)
+    return distributed + tower.point_mass_above(station)
 
 
 def _tower_mass(tower: Tower, elements: int) -> float:
     """Return the mass of the tower [kg] by the same quadrature as its matrices."""
     station = (np.arange(elements)[:, None] + (_GAUSS_POINTS + 1) / 2) / elements
     density = np.interp(station, tower.station, tower.mass_density)
-    return float(np.sum(density @ _GAUSS_WEIGHTS) / 2 * tower.length / elements)
+    distributed = np.sum(density @ _GAUSS_WEIGHTS) / 2 * tower.length / elements
+    return float(distributed + tower.point_mass.sum())
 
 
 def _absolute_nodal_motion(height: NDArray, plane: str, size: int) -> NDArray:

@@ -194,6 +194,10 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
     if not deck.number("TowerBsHt") < deck.number("TowerHt"):
         expected = f"TowerHt above TowerBsHt ({deck.number('TowerBsHt'):g})"
         raise deck.error("TowerHt", expected)
+    point_station = point_mass = np.zeros(0)
+    if tower.integer("NTwCMass", 0):
+        points = tower.table(count="NTwCMass", columns="TwCMassHtFract TwCMass")
+        point_station, point_mass = points.numbers("TwCMassHtFract"), points.numbers("TwCMass")
     groups = ("TwFAM1Sh", "TwFAM2Sh", "TwSSM1Sh", "TwSSM2Sh")
     return Tower(
         base_height=deck.number("TowerBsHt"),
@@ -210,6 +214,8 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
             [tower.number(f"{d}StTunr({k})") for d in ("FA", "SS") for k in (1, 2)]
         ),
         nodes=_node_count(deck, "TwrNodes"),
+        point_station=point_station,
+        point_mass=point_mass,
     )
 
 
