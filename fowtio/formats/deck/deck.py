@@ -175,13 +175,16 @@ class Deck(Modules):
     def has_torque_curve(self) -> bool:
         """Whether the deck has aerodynamics and OpenFAST's simple variable-speed control alone.
 
-        A constant torque, written as a curve that ends near standstill, holds one wind speed only
-        and is no control.
+        A constant torque, written as a curve that ends near standstill, needs a rotor that turns
+        from the start.
         """
         servodyn = self.servodyn
         if servodyn is None or servodyn.controller != "built-in" or not self.aerodynamics:
             return False
-        return servodyn.torque_curve is not None and servodyn.torque_curve.rated_speed > _STANDSTILL
+        curve = servodyn.torque_curve
+        return (
+            curve is not None and max(curve.rated_speed, self.condition.initial_speed) > _STANDSTILL
+        )
 
 
 class DeckError(FormatError):

@@ -306,6 +306,8 @@ class RotorController:
         None with the blade pitch held at `held_pitch`.
     held_pitch : float
         Blade pitch without pitch control [rad].
+    initial_speed : float
+        Of the rotor [rad/s], if known. Without pitch control, it decides among stable speeds.
     floating, tower_damper : MotionFeedback
         Their gains are zero if they are switched off.
     """
@@ -314,6 +316,7 @@ class RotorController:
     notches: Filter = PASS
     pitch: PitchControl | None
     held_pitch: float
+    initial_speed: float = 0.0
     torque: TorqueControl
     smoother: SetPointSmoother | None = None
     estimator: WindEstimator | None = None

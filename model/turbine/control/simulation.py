@@ -497,6 +497,8 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     if not best_ratio:  # the controller does not state it
         best_ratio = float(ratios[np.argmax(power_coefficient)])
     speed = np.clip(best_ratio * wind / radius, law.minimum_speed, law.rated_speed)
+    if control.pitch is None and law.mode == "curve" and control.initial_speed:
+        speed = _reached_speed(rotor, wind, ratios)
 
     # The torque that reaches the generator at that speed, from fine pitch to the end of the table
     ratio = np.clip(speed * radius / wind, ratios[0], ratios[-1])[:, None]
@@ -515,6 +517,27 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     first = np.argmax(allowed, axis=1)
     torque = np.clip(torques[np.arange(len(wind)), first], 0.0, law.rated_torque)
     return speed, pitches[first], torque
+
+
+def _reached_speed(rotor: ControlledRotor, wind: NDArray, ratios: NDArray) -> NDArray:
+    """Return the speed [rad/s] that a rotor with held blades reaches from its initial one.
+
+    It speeds up or slows down until the air gives the torque of the curve, or its tip-speed ratio
+    leaves the `ratios`.
+    """
+    performance, control = rotor.performance, rotor.controller
+    speeds = np.outer(wind, ratios) / performance.radius
+    scale = rotor.gearbox_efficiency * performance.pressure_area * performance.radius * wind**2
+    driving = np.outer(scale, performance.torque_spline(ratios, [control.held_pitch]))
+    accelerates = driving > np.interp(
+        speeds, control.torque.curve_speed, control.torque.curve_torque
+    )
+
+    index, rows = np.arange(len(ratios)), np.arange(len(wind))
+    start = np.abs(speeds - control.initial_speed).argmin(axis=1)[:, None]
+    faster = np.where((index > start) & ~accelerates, index, index[-1]).min(axis=1)
+    slower = np.where((index < start) & accelerates, index, 0).max(axis=1)
+    return speeds[rows, np.where(accelerates[rows, start[:, 0]], faster, slower)]
 
 
 @shared_results(8)  # every simulation of a rotor needs the same gains

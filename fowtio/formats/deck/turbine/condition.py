@@ -30,8 +30,8 @@ class Condition:
         The initial speed [rad/s] of a free rotor that neither generator nor brake slows; else zero.
     held_pitch : float or None
         Of the blades [rad]; None under pitch control.
-    initial_pitch : float
-        Of the blades at the start of the run [rad].
+    initial_pitch, initial_speed : float
+        Of blades [rad] and rotor [rad/s] at the start of the run.
     generating : bool
         Whether the generator is connected.
     azimuth : float or None
@@ -44,6 +44,7 @@ class Condition:
     coasting_speed: float
     held_pitch: float | None
     initial_pitch: float
+    initial_speed: float
     generating: bool
     azimuth: float | None
     nacelle_yaw: float
@@ -130,6 +131,7 @@ def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: fl
         coasting_speed=initial_speed if coasts else 0.0,
         held_pitch=None if held_pitch is None else radians(held_pitch),
         initial_pitch=radians(elastodyn.number("BlPitch(1)")),
+        initial_speed=initial_speed,
         generating=generating,
         azimuth=azimuth,
         nacelle_yaw=radians(yaw),

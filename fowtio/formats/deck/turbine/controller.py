@@ -24,8 +24,17 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
     held_pitch = condition.held_pitch
     if servodyn.discon is None:
         assert curve is not None
+        # A constant torque is a curve that ends near standstill, which is no rated speed.
+        speed = max(condition.initial_speed, 0.0)
+        if speed > curve.rated_speed:
+            power = curve.rated_torque * speed * curve.efficiency
+            curve = replace(curve, rated_speed=speed, rated_power=power)
         return RotorController(
-            speed_filter=PASS, pitch=None, held_pitch=held_pitch or 0.0, torque=curve
+            speed_filter=PASS,
+            pitch=None,
+            held_pitch=held_pitch or 0.0,
+            initial_speed=speed,
+            torque=curve,
         )
 
     controller = with_generator(servodyn.discon.controller, servodyn)
