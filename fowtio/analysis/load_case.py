@@ -8,7 +8,7 @@ from typing import ClassVar, NamedTuple
 import numpy as np
 
 from fowtio.errors import ModelError, require_type
-from model.environment.current import Current, as_sub_surface
+from model.environment.current import Current
 from model.environment.sea import SeaState
 from model.names import explains_mistakes
 from model.turbine.aero.aerodynamics import Parked
@@ -181,7 +181,7 @@ def water_labels(operation: Operation, deck_current: Current | None = None) -> l
     labels = []
     current = operation.current or deck_current
     if current is not None and not current.still:
-        labels.append(f"current {as_sub_surface(current).sub_surface:.2g} m/s")
+        labels.append(f"current {current.surface_speed:.2g} m/s")
     if operation.water_level:
         labels.append(f"water level {operation.water_level:+.3g} m".replace("-", "−"))
     return labels

@@ -26,7 +26,6 @@ from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
-from model.environment.current import as_sub_surface
 from model.environment.metocean.selection import calibrated_weights, representatives
 from model.environment.sea import SeaState, equivalent_sea
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
@@ -281,11 +280,7 @@ def _for_openfast(case: LoadCase, speeds: Sequence[float]) -> LoadCase:
         speed = min(speeds, key=lambda other: abs(other - case.wind_speed))
     keys = "kind", "significant_height", "peak_period", "gamma", "heading", "spreading"
     plain = SeaState(**{key: getattr(sea, key) for key in (*keys, "spreading_range")})
-    # The written study can hold only a power-law current.
-    current = None if case.current is None else as_sub_surface(case.current)
-    return replace(
-        case, wind_speed=speed, sea=plain, more_seas=(), current=current, water_level=0.0
-    )
+    return replace(case, wind_speed=speed, sea=plain, more_seas=(), water_level=0.0)
 
 
 def with_handover(document: Document, handover: Handover | None, folder: Path) -> Document:

@@ -565,9 +565,13 @@ def _sea_state(run: Run, deck_sea: DeckSea) -> dict[str, str]:
         values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
     if run.case.current is not None:
         current = run.case.current
-        values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}
-        values |= {"CurrNSV0": "0", "CurrDIV": "0"}  # it replaces the current of the deck
-        values["CurrSSDir"] = f"{_degrees(current.sub_surface_heading):g}"
+        values |= {"CurrMod": "1", "CurrNSRef": f"{current.near_surface_depth:g}"}
+        for speed_name, heading_name, speed, heading in (
+            ("CurrSSV0", "CurrSSDir", current.sub_surface, current.sub_surface_heading),
+            ("CurrNSV0", "CurrNSDir", current.near_surface, current.near_surface_heading),
+            ("CurrDIV", "CurrDIDir", current.depth_independent, current.depth_independent_heading),
+        ):
+            values |= {speed_name: f"{speed:g}", heading_name: f"{_degrees(heading):g}"}
     return values
 
 

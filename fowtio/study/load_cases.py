@@ -19,7 +19,7 @@ from fowtio.formats.tables.table import table_of
 from fowtio.formats.text import read_lines
 from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
 from fowtio.study.schemas.schema import Contents, TableSchema, Value
-from model.environment.current import Current, as_sub_surface
+from model.environment.current import Current
 from model.environment.sea import KINDS, SeaState, regular_wave
 from model.turbine.aero.aerodynamics import Parked
 
@@ -181,6 +181,29 @@ _SHARE = Value(
     "fraction of the time, for the fatigue of designs",
     None,
 )
+_CURRENT_PARTS = (
+    Value(
+        "NearCurrent",
+        "near_surface",
+        number("m/s"),
+        "further current at the surface, which falls linearly with depth",
+        0.0,
+    ),
+    Value("NearDir", "near_surface_heading", number("deg"), "its propagation direction", 0.0),
+    Value(
+        "NearDepth",
+        "near_surface_depth",
+        number("m", above=0),
+        "depth at which it ends",
+        Current.near_surface_depth,
+    ),
+    Value(
+        "UniformCurrent", "depth_independent", number("m/s"), "further current at all depths", 0.0
+    ),
+    Value(
+        "UniformDir", "depth_independent_heading", number("deg"), "its propagation direction", 0.0
+    ),
+)
 _LOAD_CASE = (
     Value(
         "Turbine",
@@ -242,6 +265,7 @@ _LOAD_CASE = (
     Value(
         "CurrentDir", "current_heading", number("deg"), "propagation direction of the current", 0.0
     ),
+    *_CURRENT_PARTS,
     Value(
         "WaterLevel",
         "water_level",
@@ -296,8 +320,7 @@ NOISE_BAND = (
 def load_case_row(case: LoadCase) -> dict[str, Any]:
     """Return the row of a study file for a load case of one sea.
 
-    A row has no columns for the cut-off frequencies of a sea or for the profile of a current. Any
-    current becomes a power law with the same velocity at the surface.
+    A row has no columns for the cut-off frequencies of a sea.
     """
     sea = case.sea
     row: dict[str, Any] = {
@@ -334,9 +357,7 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
         if case.parked.rotor_speed:
             row["rotor_speed"] = case.parked.rotor_speed
     if case.current is not None:
-        current = as_sub_surface(case.current)
-        row["current"] = STILL if current.still else current.sub_surface
-        row["current_heading"] = current.sub_surface_heading
+        row |= _current_cells(case.current)
     return row
 
 
@@ -387,12 +408,26 @@ def _check_against_table(row: dict[str, Any], omega: np.ndarray, spectrum: np.nd
             )
 
 
+def _current_cells(current: Current) -> dict[str, Any]:
+    """Return the cells of a current; `_row_current` is the inverse."""
+    cells: dict[str, Any] = {"current": STILL if current.still else current.sub_surface}
+    cells["current_heading"] = current.sub_surface_heading
+    if current.near_surface or current.depth_independent:
+        cells |= {column.key: getattr(current, column.key) for column in _CURRENT_PARTS}
+    return cells
+
+
 def _row_current(row: dict[str, Any]) -> Current | None:
-    if not (speed := row["current"]):
-        return None
+    """Return the current of a row, or None if it keeps that of the deck."""
+    speed, parts = row["current"], {column.key: row[column.key] for column in _CURRENT_PARTS}
+    has_parts = parts["near_surface"] or parts["depth_independent"]
     if isinstance(speed, Current):
+        if has_parts:
+            raise ValueError("NearCurrent and UniformCurrent need a number under Current")
         return speed
-    return Current(sub_surface=speed, sub_surface_heading=row["current_heading"])
+    if not (speed or has_parts):
+        return None
+    return Current(sub_surface=speed, sub_surface_heading=row["current_heading"], **parts)
 
 
 def _row_parked(row: dict[str, Any], wind_speed: float, given: set[str]) -> Parked | None:

@@ -47,17 +47,10 @@ class Current:
         """Whether there is no current."""
         return self.sub_surface == self.near_surface == self.depth_independent == 0.0
 
-
-def as_sub_surface(current: Current) -> Current:
-    """Return a current with the same velocity at still water, and only the sub-surface part."""
-    if current.near_surface == current.depth_independent == 0.0:
-        return current
-    u, v, _ = current_velocity(current, 0.0)
-    return Current(
-        sub_surface=float(np.hypot(u, v)),
-        sub_surface_heading=float(np.arctan2(v, u)),
-        depth=current.depth,
-    )
+    @property
+    def surface_speed(self) -> float:
+        """The speed of all parts together at still water [m/s]."""
+        return float(np.linalg.norm(current_velocity(self, 0.0)))
 
 
 def current_velocity(current: Current, z: ArrayLike) -> NDArray:

@@ -44,7 +44,9 @@ _PER_POINT: dict[str, tuple[int, ...]] = {
     "point_axis": (3,),
 }
 _SEGMENT_SHARE = 0.8 / 20  # gives the damping of a usual MoorDyn file: BA -0.8 with 20 segments
-_CHAIN_DENSITY = 5000.0  # kg/m³; steel has 7850, ropes with their voids less than 4500
+_STEEL_DENSITY = 7850.0  # kg/m³
+_ROUNDED_DIAMETER = 1.1  # factor by which that of a chain's volume may be too small
+_CHAIN_DENSITY = 5000.0  # kg/m³; ropes have, with their voids, less than 4500
 _ZEROS: Any = None  # default of an optional array, which the constructor fills
 
 
@@ -107,7 +109,8 @@ class LineDynamics:
 def usual_dynamics(mass_per_length: NDArray, diameter: NDArray) -> LineDynamics:
     """Return the dynamics of chains, or of ropes where the line is lighter than steel.
 
-    The diameter is that of the displaced volume: 1.8 times the nominal one of a chain. Drag
+    The diameter is that of the displaced volume: 1.8 times the nominal one of a chain. If it would
+    make a line denser than steel, it is the nominal one, and the mass gives the volume. Drag
     coefficients are those of studless chain and of ropes.
 
     Source: DNV-OS-E301, section 2.7, for the drag coefficients.
@@ -119,12 +122,16 @@ def usual_dynamics(mass_per_length: NDArray, diameter: NDArray) -> LineDynamics:
     """
     chain = mass_per_length > _CHAIN_DENSITY * np.pi / 4 * diameter**2
     zeros = np.zeros(chain.shape)
+    # The coefficients refer to the given diameter, and so grow by the ratio of the true one to it.
+    of_steel = np.sqrt(4 / np.pi * mass_per_length / _STEEL_DENSITY)
+    is_nominal = (diameter > 0) & (of_steel > _ROUNDED_DIAMETER * diameter)
+    ratio = np.divide(of_steel, diameter, out=np.ones(chain.shape), where=is_nominal)
     # The standard's 2.4 and 1.15 refer to the nominal diameter. Here they refer to D and to π D.
     return LineDynamics(
-        drag=np.where(chain, 2.4 / 1.8, 1.6),
-        axial_drag=np.where(chain, 1.15 / 1.8 / np.pi, 0.0),
-        added_mass=zeros + 1.0,
-        axial_added_mass=np.where(chain, 0.5, 0.0),
+        drag=np.where(chain, 2.4 / 1.8 * ratio, 1.6),
+        axial_drag=np.where(chain, 1.15 / 1.8 / np.pi * ratio, 0.0),
+        added_mass=ratio**2,
+        axial_added_mass=np.where(chain, 0.5 * ratio**2, 0.0),
         damping=zeros,
     )
 

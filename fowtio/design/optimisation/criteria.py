@@ -120,7 +120,9 @@ def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
     thresholds = [*np.radians([LARGE_ANGLE] * 2), LARGE_OFFSET * table.model.depth]
     found[LINEARITY] = np.minimum((motions / thresholds).max(axis=1), np.max([*large.values()], 0))
     slack = (
-        0.0 if case.shutdown else slack_ratios(table.statistics.take(k)).max(initial=0.0)
+        0.0
+        if case.shutdown
+        else slack_ratios(table.statistics.take(k), table.model.mooring).max(initial=0.0)
         for k, case in enumerate(table.cases)
     )
     return found | {SLACK: np.fromiter(slack, float)}

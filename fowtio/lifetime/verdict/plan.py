@@ -162,7 +162,7 @@ def condition_columns(cases: Sequence[LoadCase], model: Model) -> dict[str, Iter
         "Wind heading [deg:.0f]": np.degrees([case.wind_heading for case in cases]),
     }
     if any(case.current for case in cases):
-        cells["Current [m/s:.2f]"] = [case.current and case.current.sub_surface for case in cases]
+        cells["Current [m/s:.2f]"] = [case.current and case.current.surface_speed for case in cases]
     if any(case.water_level for case in cases):
         cells["Water level [m:.2f]"] = [case.water_level for case in cases]
     return cells | {

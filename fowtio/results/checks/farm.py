@@ -60,7 +60,7 @@ def farm_loads_alerts(farm: Farm, loads: Sequence[FarmCaseResult]) -> list[Alert
         )
         for item in loads
         if item.tensions is not None and farm.mooring is not None
-        for finding in slack_lines(item.tensions, farm.mooring.line_names, item.case.name)
+        for finding in slack_lines(item.tensions, farm.mooring, item.case.name)
     )
     return [*slack, *_named(by_floater)]
 

@@ -14,6 +14,7 @@ from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.loads.line_tension import shape_effects
+from model.mooring.channels import upper_tensions
 from model.mooring.lumped_mass import can_be_integrated
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import (
@@ -462,7 +463,7 @@ def _shape_findings(item: LoadCaseResult, *, integrated: bool) -> Iterator[Findi
     effects = shape_effects(mooring, item.mooring, item.response) * is_wanted
     lines, _ = mooring.legs[effects.argmax()]
     if effects.max() > WARNING_EFFECT:
-        fairleads = tension_names(len(mooring.line_names))
+        fairleads = upper_tensions(mooring, tension_names(len(mooring.line_names)))
         yield Finding(
             "shape",
             f"The fatigue load (DEL) of the tension of line {_listed(mooring.line_names, lines)}"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from itertools import compress
 
 import numpy as np
@@ -11,7 +11,7 @@ from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT, Alert, require_p
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.quantities import channel_phrase, dof_label, tension_channels
+from fowtio.report.quantities import channel_phrase, dof_label
 from fowtio.results.checks.equilibrium import (
     STALL_REMEDY,
     is_rotor_mode,
@@ -36,7 +36,8 @@ from model.loads.fatigue import stress_moments
 from model.loads.resultants import COMPONENTS, HEEL, OFFSET
 from model.loads.sections import relative_elevation
 from model.loads.statistics import Statistics
-from model.mooring.system import mooring_state, tension_names
+from model.mooring.channels import upper_tensions
+from model.mooring.system import MooringSystem, mooring_state, tension_names
 from model.system.closed_loop import PASS_TOLERANCE
 from model.system.limit_cycle import drag_damping_ratio
 from model.system.response import Response
@@ -320,38 +321,40 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 @check("loads", "slack_line", "Check the snap loads with fowtio openfast.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if model.mooring is not None:
-        yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)
+        yield from slack_lines(item.statistics, model.mooring, item.case.name)
 
 
-def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Iterator[Finding]:
+def slack_lines(s: Statistics, mooring: MooringSystem, case_name: str) -> Iterator[Finding]:
     """Report the line that is most likely to go slack, given the statistics `s`.
 
     It is reported if the probability exceeds 5 %, which is worth a simulation.
     """
-    if (ratios := slack_ratios(s)).max(initial=0.0) > 1:
+    if (ratios := slack_ratios(s, mooring)).max(initial=0.0) > 1:
         worst = int(ratios.argmax())
-        amplitude, rate = _slack_amplitudes(s)
+        amplitude, rate = _slack_amplitudes(s, mooring)
         chance = exceedance(amplitude, mean=0.0, std=1.0, rate=rate, duration=s.duration)
         yield Finding(
             "slack",
-            f"The tension of line {line_names[worst]} lacks possible snap loads. The line goes"
-            f" slack in {case_name!r} with a probability of {100 * chance[worst]:.0f} % within"
-            f" {s.duration:g} s.",
+            f"The tension of line {mooring.line_names[worst]} lacks possible snap loads."
+            f" The line goes slack in {case_name!r} with a probability of"
+            f" {100 * chance[worst]:.0f} % within {s.duration:g} s.",
             size=chance[worst],
-            channels=[s.names[tension_channels(s.names)[worst]]],
+            channels=[upper_tensions(mooring, s.names)[worst]],
         )
 
 
-def slack_ratios(s: Statistics) -> np.ndarray:
+def slack_ratios(s: Statistics, mooring: MooringSystem | None) -> np.ndarray:
     """Return the amplitude of each tension (lines,) with a probability of 5 %, over its mean."""
-    amplitude, rate = _slack_amplitudes(s)
+    amplitude, rate = _slack_amplitudes(s, mooring)
     crossings = rate * s.duration / -np.log(1 - _SLACK_PROBABILITY)
     return np.sqrt(2 * np.log(np.fmax(crossings, 1.0))) / np.fmax(amplitude, 1e-3)
 
 
-def _slack_amplitudes(s: Statistics) -> tuple[np.ndarray, np.ndarray]:
+def _slack_amplitudes(
+    s: Statistics, mooring: MooringSystem | None
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the amplitudes (lines,) over σ at which lines go slack, and their cycle rates [Hz]."""
-    lines = tension_channels(s.names)
+    lines = [s.index(name) for name in upper_tensions(mooring, s.names)]
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
     # A line goes slack when the amplitude of its tension exceeds the mean. That amplitude is
     # converted to the equally probable one of a Gaussian tension.
@@ -372,14 +375,14 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     mooring, restoring = item.point.system.mooring, item.response.restoring
     if mooring is None or restoring is None:
         return
-    count = len(restoring.tension) // 2  # the fairlead tensions come first, then the anchors'
-    fairleads = tension_names(count)[:count]
-    lines = [k for k, name in enumerate(fairleads) if name in item.statistics.names]
-    if not lines:
+    all_ends = tension_names(len(restoring.tension) // 2)  # the ends B, then the ends A
+    upper = [name for name in upper_tensions(mooring, item.statistics.names) if name in all_ends]
+    if not upper:
         return
 
-    tensions = item.statistics.select([fairleads[k] for k in lines])
-    gradient = restoring.gradient[lines]
+    ends = [all_ends.index(name) for name in upper]
+    tensions = item.statistics.select(upper)
+    gradient = restoring.gradient[ends]
     covariance = gradient @ restoring.covariance  # of each tension with the motions
     std = np.sqrt((covariance * gradient).sum(axis=1))
     # `nonlinearity` is the power with which an amplitude grows with a Gaussian one. A power below 1
@@ -395,7 +398,7 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     positions = restoring.mean + covariance * np.where(std > 0, peak_over_std / std, 0.0)[:, None]
     try:
         # Each line is taken at its own design point.
-        static = mooring_state(mooring, positions).fairlead_tension[:, lines].diagonal()
+        state = mooring_state(mooring, positions)
     except ValueError:
         yield Finding(
             "no_solution",
@@ -404,6 +407,7 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
         return
 
+    static = np.hstack([state.fairlead_tension, state.anchor_tension])[:, ends].diagonal()
     shortfall = np.where(static > 0, 1 - tensions.maximum / static, 0.0)
     k = shortfall.argmax()
     if shortfall[k] > WARNING_EFFECT:
@@ -427,7 +431,7 @@ def _rare_offsets(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """
     if item.rotor is None:
         return
-    fairleads = located_at(item.statistics.names, Location.FAIRLEAD)
+    fairleads = upper_tensions(model.mooring, item.statistics.names)
     if skewed := [name for name in fairleads if item.statistics[name].skewness > _SKEWED_TENSION]:
         yield Finding(
             "skewed",
@@ -474,8 +478,5 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
                 f" of the offset, which is {std:.1f} m, their stiffness grows from {low / 1e3:.0f}"
                 f" to {high / 1e3:.0f} kN/m.",
                 effect=_STIFFENING_EFFECT * (high / low - 1),
-                channels=[
-                    *COMPONENTS[OFFSET],
-                    *located_at(item.statistics.names, Location.FAIRLEAD),
-                ],
+                channels=[*COMPONENTS[OFFSET], *upper_tensions(mooring, item.statistics.names)],
             )

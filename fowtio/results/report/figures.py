@@ -18,7 +18,6 @@ from fowtio.report.quantities import (
     channel_label,
     display_unit,
     panel_label,
-    tension_names,
     worth_drawing,
 )
 from fowtio.results.charts import Curves, line_styles, spectrum_chart, transfer_chart
@@ -29,6 +28,7 @@ from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label, has_rotation, has_wind
 from model.frequencies import in_band
 from model.loads.channels import ChannelResponse
+from model.mooring.channels import upper_tensions
 
 _MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 _NACELLE = ("NcIMUTAxs", "NcIMUTAys")
@@ -43,7 +43,7 @@ def drawings(
     operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
 ) -> Iterator[Drawing]:
     """Yield the figures of a study: RAOs, spectra, the floater and its coefficients."""
-    tensions = tension_names(loads[0].channels.names)
+    tensions = upper_tensions(operating_points.model.mooring, loads[0].channels.names)
     for where, transfers in _in_waves(loads):
         yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
         yield _logarithmic(where, transfers, MOTIONS, "motions")
@@ -129,7 +129,9 @@ def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
     transfers = wind_transfers(loads)
     first = next(item for item in loads if has_wind(item))
     std = dict(zip(first.channels.names, first.statistics.std, strict=True))
-    tensions = sorted(tension_names(first.channels.names), key=lambda name: -std[name])
+    tensions = sorted(
+        upper_tensions(first.model.mooring, first.channels.names), key=lambda name: -std[name]
+    )
     # Of the mooring lines, only the one whose tension varies most is drawn.
     chart, omitted = _bode(transfers, (*_WIND_LOADS, *tensions[:1]), per="(m/s)")
     return Drawing(
@@ -196,7 +198,7 @@ def _spectra(item: LoadCaseResult) -> Drawing:
     """Return the response spectra of a load case with the parts that waves and wind cause."""
     excitation, channels = item.response.excitation, item.channels
     from_waves, from_wind = item.spectra_by_cause
-    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *tension_names(channels.names))
+    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *upper_tensions(item.model.mooring, channels.names))
     shown = _shown(channels, wanted, item.statistics.std)
 
     def part(

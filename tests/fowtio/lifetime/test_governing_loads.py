@@ -234,7 +234,8 @@ def test_a_simulated_stall_also_bounds_other_seas_in_the_same_wind(storm, wind_s
     other = replace(HS_9, name="other", sea=STORM.sea, wind_speed=wind_speed)
     worst = at_worst(loads, {other: SimulatedCase(6, linear, nonlinear)}).statistics.take(0)
     k = linear.index("YawBrMyp")
-    assert worst.extreme[k] == pytest.approx(factor * linear.extreme[k])
+    found, before = (max(s.extreme[k], s.extreme_below[k]) for s in (worst, linear))
+    assert found == pytest.approx(factor * before)
 
 
 def test_a_deficit_does_not_excuse_a_failure(storm):

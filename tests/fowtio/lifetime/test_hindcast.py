@@ -1,7 +1,7 @@
 """The results of a hindcast, and the hand-over to OpenFAST."""
 
 import json
-from dataclasses import replace
+from dataclasses import asdict, replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -228,9 +228,8 @@ def test_a_current_without_a_power_law_is_not_lost_in_the_hand_over(oc4, tmp_pat
     )
     case = replace(oc4.named_case("operating"), current=current)
     selected = handover.hand_over(fowtio.fatigue_study(oc4.model, cases=[case]))
-    assert selected.changed == (case.name,)
+    assert not selected.changed
 
     (tmp_path / "handover.fowt").write_text(selected.text(tmp_path), encoding="utf-8")
     written = fowtio.load(tmp_path / "handover.fowt").cases[0].current
-    assert written.sub_surface == pytest.approx(0.5)
-    assert np.tan(written.sub_surface_heading) == pytest.approx(0.75, rel=1e-4)  # written digits
+    assert asdict(written) == pytest.approx(asdict(current))
