@@ -39,7 +39,9 @@ def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], Table | No
     table = read_table(path, _unit_of)
     if not table.lines:
         raise table.error(None, "rows below the headings", "none")
-    cells = {h: column for h, column in zip(table.headings, table.columns(), strict=True) if h}
+    # A first column without a heading numbers the rows.
+    columns = enumerate(zip(table.headings, table.columns(), strict=True))
+    cells = {h or f"column {k + 1}": c for k, (h, c) in columns if h or (k and any(c))}
     known = [
         heading for heading in table.headings if _unit_of(split_heading(heading)[0]) is not None
     ]

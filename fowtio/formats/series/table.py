@@ -136,8 +136,8 @@ def _recognises(path: Path, head: bytes) -> bool:
     # A metocean record has dates such as 20200131 or beside their hours, or a long first time step.
     _, to_seconds = channel_unit(table.units[index]) or ("", 1.0)
     time = table.values[:2, index] * to_seconds
-    has_dates = time[0] > _COMPACT_DATE or any(map(is_time, table.omitted))
-    is_date = not table.units[index] and has_dates
+    are_hours = any(map(is_time, table.omitted)) and not (time % 1).any()
+    is_date = not table.units[index] and (time[0] > _COMPACT_DATE or are_hours)
     return not is_date and bool(np.ptp(time) < _METOCEAN_STEP)
 
 

@@ -488,3 +488,8 @@ def test_thousands_are_sought_in_the_whole_of_a_series(tmp_path):
     assert forces(lambda value: f"{1 + value / 1000:.3f}")[-1] == 2.099
     with pytest.raises(FowtioError, match=r"line 302: .*thousands"):
         forces(lambda value: f"{value:,}".replace(",", "."))
+
+
+def test_a_column_of_a_hindcast_without_a_heading_is_reported(tmp_path):
+    rows = with_column(headed(KINDS["hindcast"]), "", 0.4)
+    assert read_metocean(written(tmp_path, rows)).report.unused == ("pressure", "column 6")
