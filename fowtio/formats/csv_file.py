@@ -21,7 +21,8 @@ def as_cell(value: object) -> object:
     """
     if not isinstance(value, str) or value == "-" or is_number(value):
         return value
-    return "'" * bool(_GUARDED_START.match(value)) + value + "'" * bool(_GUARDED_END.search(value))
+    text = f"{value}'" if _GUARDED_END.search(value) else value
+    return f"'{text}" if _GUARDED_START.match(value) else text
 
 
 def from_cell(cell: str) -> str:

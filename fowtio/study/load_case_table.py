@@ -19,7 +19,7 @@ from fowtio.formats.csv_file import as_cell
 from fowtio.formats.format import read_head
 from fowtio.formats.metocean.columns import measurement_height, plain_name, quantities_of
 from fowtio.formats.tables.layout import COMMENT
-from fowtio.formats.tables.table import Table, listed, read_table
+from fowtio.formats.tables.table import CellTable, listed, read_table
 from fowtio.formats.text import is_number, number
 from fowtio.study.load_cases import (
     LOAD_CASES,
@@ -273,11 +273,11 @@ def _unit_of(name: str) -> str | None:
     return "" if AXIS.match(name) else None
 
 
-def _is_wanted(table: Table) -> bool:
+def _is_wanted(table: CellTable) -> bool:
     return table.layout.known > 1 or (table.layout.known > 0 and is_scatter_matrix(table))
 
 
-def _table_columns(table: Table) -> NamedColumns:
+def _table_columns(table: CellTable) -> NamedColumns:
     """Return the cells of a table of load cases, with the turbulence in per cent."""
     if not table.lines:
         raise table.error(None, "headings and a load case in each row below them", "no rows")

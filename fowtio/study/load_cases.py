@@ -324,7 +324,7 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
     """
     sea = case.sea
     row: dict[str, Any] = {
-        "name": "'" * bool(_SPECIAL_NAME.match(case.name)) + case.name,
+        "name": f"'{case.name}" if _SPECIAL_NAME.match(case.name) else case.name,
         "wind_speed": case.wind_speed,
         "turbulence": case.turbulence,
         "spectrum": sea.kind,

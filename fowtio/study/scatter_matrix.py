@@ -12,7 +12,7 @@ from typing import NamedTuple
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.errors import FormatError
 from fowtio.formats.tables.cells import MISSING, REMARKS, TOTAL, is_value
-from fowtio.formats.tables.table import Table
+from fowtio.formats.tables.table import CellTable
 from fowtio.formats.text import is_number, number
 from fowtio.formats.units import is_unit, unit_factor
 from fowtio.study.schemas.table_file import NamedColumns
@@ -64,7 +64,7 @@ class _Matrix:
         Those of rows and columns, if they have a row of their own.
     """
 
-    table: Table
+    table: CellTable
     start: int
     titles: list[str]
     rows: list[tuple[int, list[str]]] = field(default_factory=list)
@@ -181,7 +181,7 @@ def _limits(match: re.Match[str]) -> tuple[float, float]:
     return low, high
 
 
-def _matrices(table: Table) -> list[_Matrix]:
+def _matrices(table: CellTable) -> list[_Matrix]:
     """Return the scatter matrices that follow one another in a sheet."""
     matrices: list[_Matrix] = []
     titles: list[str] = []
@@ -228,7 +228,7 @@ def _continues(matrix: _Matrix, line: int, cells: list[str]) -> bool:
     return True
 
 
-def is_scatter_matrix(table: Table) -> bool:
+def is_scatter_matrix(table: CellTable) -> bool:
     """Return whether a table has classes of a wave height or period, in place of headings."""
     is_class = [bool(_CLASS.fullmatch(_INTERVAL.sub(r"\1", h))) for h in table.headings]
     has_axis = any(map(AXIS.search, table.headings))
@@ -238,7 +238,7 @@ def is_scatter_matrix(table: Table) -> bool:
 
 
 def scatter_columns(
-    table: Table, other_sheets: Iterable[Table], winds: Sequence[WindClass] = ()
+    table: CellTable, other_sheets: Iterable[CellTable], winds: Sequence[WindClass] = ()
 ) -> tuple[NamedColumns, list[Alert]]:
     """Convert scatter matrices to a table with a load case for each non-zero cell, with alerts.
 

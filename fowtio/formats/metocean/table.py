@@ -18,7 +18,7 @@ from fowtio.formats.metocean.columns import (
 )
 from fowtio.formats.metocean.times import TIME_PARTS, is_time
 from fowtio.formats.tables.cells import split
-from fowtio.formats.tables.table import Table, read_table
+from fowtio.formats.tables.table import CellTable, read_table
 from fowtio.formats.units import is_unit
 from fowtio.lazy import pd
 
@@ -26,7 +26,7 @@ TableWithUnits: TypeAlias = "tuple[pd.DataFrame, dict[str, str]]"
 _NETCDF = (b"CDF", b"\x89HDF")
 
 
-def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], Table | None]:
+def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], CellTable | None]:
     """Return the cells and the units of a record by heading, and its table unless it is netCDF.
 
     Raises
@@ -76,7 +76,7 @@ def _unit_of(name: str) -> str | None:
     return "" if _names_time(name) else unit_of_quantity(name)
 
 
-def _legend_units(table: Table) -> dict[str, str]:
+def _legend_units(table: CellTable) -> dict[str, str]:
     """Return the units by heading that the comments above a table give.
 
     An example is "#thq;sea_surface_wave_to_direction;Total mean wave direction;degree".

@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.tables.cells import TIME_STAMP, is_missing, is_value
-from fowtio.formats.tables.table import Table, listed, read_table
+from fowtio.formats.tables.table import CellTable, listed, read_table
 from fowtio.formats.text import number
 from fowtio.formats.units import channel_unit, split_unit
 from fowtio.lazy import pd
@@ -39,7 +39,7 @@ class Columns:
     notes : tuple of str
         What was omitted or assumed.
     reading : tuple of (str, str)
-        How a file was understood; see `Table.describe`.
+        How a file was understood; see `CellTable.describe`.
     """
 
     source: str
@@ -75,7 +75,7 @@ def first_rows(path: Path, head: bytes, sheet: str = "") -> Columns | None:
     return None
 
 
-def _is_sound(table: Table, line: int) -> bool:
+def _is_sound(table: CellTable, line: int) -> bool:
     row = table.row(line)
     cells = (row[k] for k in table.layout.numeric)
     return (
@@ -124,8 +124,8 @@ def _of_frame(frame: pd.DataFrame) -> Columns:
     return Columns(source=source, names=names, units=units, values=np.stack(data, 1), notes=notes)
 
 
-def columns_of(table: Table, *, small: bool = False) -> Columns:
-    """Return the columns of numbers in a table; `small` is that of `Table.decimals`."""
+def columns_of(table: CellTable, *, small: bool = False) -> Columns:
+    """Return the columns of numbers in a table; `small` is that of `CellTable.decimals`."""
     if not table.lines:
         raise table.error(None, "rows below the headings", "only comments")
     names, units = map(list, zip(*map(_with_unit, table.names, table.units), strict=True))
@@ -159,7 +159,7 @@ def columns_of(table: Table, *, small: bool = False) -> Columns:
     )
 
 
-def _numbers(table: Table, cells: Sequence[str]) -> np.ndarray:
+def _numbers(table: CellTable, cells: Sequence[str]) -> np.ndarray:
     """Return a column with NaN for missing values, and with time stamps in seconds."""
     with suppress(ValueError):
         if not np.isinf(values := np.array(cells, dtype=float)).any():

@@ -27,7 +27,7 @@ _ONLY_BRACKETS = re.compile(r'[-\s;,|"]*+((\([^()]*\)|\[[^\[\]]*\])[-\s;,|"]*+)+
 _BLANKS = r"\s+(?![\s(\[])"  # that do not stand before a unit
 
 
-class Layout(NamedTuple):
+class TableLayout(NamedTuple):
     """The parts of a table.
 
     Attributes
@@ -56,7 +56,9 @@ class Layout(NamedTuple):
     numeric: Sequence[int] = ()
 
 
-def by_headings(lines: Sequence[str], unit_of: UnitOf, separators: Sequence[str]) -> Layout | None:
+def by_headings(
+    lines: Sequence[str], unit_of: UnitOf, separators: Sequence[str]
+) -> TableLayout | None:
     """Return the layout of a table whose headings `unit_of` knows, or None if no line has one."""
     best, best_rank = None, (False, 0, False, 1)
     for k, line in enumerate(lines[:SAMPLE]):
@@ -76,14 +78,14 @@ def by_headings(lines: Sequence[str], unit_of: UnitOf, separators: Sequence[str]
         rank = fits, min(known, 2), not line.startswith(COMMENT), known
         if known and rank >= best_rank:
             separator = separator if len(cells) > 1 else "\t"
-            best, best_rank = Layout(separator, k, cells, [], 0, [], known), rank
+            best, best_rank = TableLayout(separator, k, cells, [], 0, [], known), rank
     if best is None:
         return None
     units, last = _units(lines, best.heading, best.separator, len(best.headings))
     return best._replace(units=units, start=last + 1, rows=range(last + 1, len(lines)))
 
 
-def _is_row(line: str, layout: Layout) -> bool:
+def _is_row(line: str, layout: TableLayout) -> bool:
     """Return whether a line has values, and fills at least half of the columns."""
     cells = list(filter(None, split(line, layout.separator)))
     return any(map(is_value, cells)) and 2 * len(cells) >= len(layout.headings)
@@ -174,7 +176,7 @@ def _is_entry(cell: str) -> bool:
     return is_value(cell) or cell == UNSTORED
 
 
-def by_numbers(lines: Sequence[str], separators: Sequence[str]) -> Layout | None:
+def by_numbers(lines: Sequence[str], separators: Sequence[str]) -> TableLayout | None:
     """Return the layout of a table with two or more columns of numbers, under any headings."""
     grid = _grid(lines, separators)
     if grid is None:
@@ -194,7 +196,9 @@ def by_numbers(lines: Sequence[str], separators: Sequence[str]) -> Layout | None
         end -= 1
     rows = [*damaged, *range(first_row, end)]
     headings = headings or [""] * grid.width
-    return Layout(grid.separator, heading, headings, units, last + 1, rows, numeric=grid.numeric)
+    return TableLayout(
+        grid.separator, heading, headings, units, last + 1, rows, numeric=grid.numeric
+    )
 
 
 def _grid(lines: Sequence[str], separators: Sequence[str]) -> _Grid | None:

@@ -20,7 +20,7 @@ from fowtio.formats.tables.layout import (
     REMARK,
     SAMPLE,
     SEPARATORS,
-    Layout,
+    TableLayout,
     by_headings,
     by_numbers,
 )
@@ -36,7 +36,7 @@ _NO_NAME = re.compile(r"\d[\d\W]*")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Table:
+class CellTable:
     """The cells of a table. Its rows are split when they are first needed.
 
     Attributes
@@ -45,19 +45,19 @@ class Table:
         For each column, the heading as written, the same without its unit, and the unit.
     lines : list of int
         The line of each row, counted from 1.
-    other_sheets : tuple of Table
+    other_sheets : tuple of CellTable
         The beginnings of similar tables in the workbook, which are not read.
     unused_sheets : tuple of Sheet
         Its remaining sheets.
     """
 
     sheet: Sheet
-    layout: Layout
+    layout: TableLayout
     headings: tuple[str, ...]
     names: tuple[str, ...]
     units: tuple[str, ...]
     lines: list[int]
-    other_sheets: tuple[Table, ...] = ()
+    other_sheets: tuple[CellTable, ...] = ()
     unused_sheets: tuple[Sheet, ...] = ()
 
     def error(self, line: int | None, expected: str, found: str, hint: str = "") -> FormatError:
@@ -228,8 +228,8 @@ def read_table(
     *,
     sheet: str = "",
     head: bytes | None = None,
-    is_wanted: Callable[[Table], bool] = lambda table: table.layout.known > 1,
-) -> Table:
+    is_wanted: Callable[[CellTable], bool] = lambda table: table.layout.known > 1,
+) -> CellTable:
     """Read the table of a text file or a workbook.
 
     Parameters
@@ -260,7 +260,7 @@ def read_table(
     offered = [each for each in sheets if (each.name == sheet if sheet else not each.is_hidden)]
     tables = [table for each in offered if (table := table_of(each, unit_of))]
 
-    def rank(table: Table) -> tuple[bool, bool]:
+    def rank(table: CellTable) -> tuple[bool, bool]:
         return is_wanted(table), any(any(map(is_value, table.row(k))) for k in table.lines)
 
     best = max(map(rank, tables), default=None)
@@ -275,13 +275,13 @@ def read_table(
     return replace(_required(path, table), other_sheets=(*tables[1:],), unused_sheets=(*unused,))
 
 
-def _required(path: Path, table: Table | None) -> Table:
+def _required(path: Path, table: CellTable | None) -> CellTable:
     if table is None:
         raise FormatError(path, 1, "rows below the headings, of two or more numbers each")
     return table
 
 
-def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> Table | None:
+def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> CellTable | None:
     """Return the table in a sheet, if it has one; see `read_table`."""
     separators = ("\t",) if sheet.name else SEPARATORS
     layout = unit_of and by_headings(sheet.lines, unit_of, separators)
@@ -290,7 +290,7 @@ def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> Table | None:
         return None
     headings = tuple(" ".join(from_cell(heading).split()) for heading in layout.headings)
     pairs = [split_unit(h, unit_of) if unit_of else split_unit(h) for h in headings]
-    table = Table(
+    table = CellTable(
         sheet=sheet,
         layout=layout,
         headings=headings,
@@ -301,7 +301,7 @@ def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> Table | None:
     return _with_row_of_units(table)
 
 
-def _with_row_of_units(table: Table) -> Table:
+def _with_row_of_units(table: CellTable) -> CellTable:
     """Return a table with the units of their own line; raise FormatError for a contradiction."""
     names, units = list(table.names), list(table.units)
     for k, unit in enumerate(table.layout.units):
@@ -314,7 +314,7 @@ def _with_row_of_units(table: Table) -> Table:
     return replace(table, names=tuple(names), units=tuple(units))
 
 
-def _data_lines(lines: Sequence[str], layout: Layout) -> list[int]:
+def _data_lines(lines: Sequence[str], layout: TableLayout) -> list[int]:
     """Return the lines of the rows, without empty ones, comments, and words in a single cell."""
     separator, width = layout.separator, len(layout.headings)
     doubtful = [k for k in layout.rows if not lines[k].lstrip('"')[:1].isdigit()]

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import ModelError
-from fowtio.formats.tables.table import Table, read_table
+from fowtio.formats.tables.table import CellTable, read_table
 from fowtio.progress import log
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
 from fowtio.study.schemas.schema import Schema, TableSchema, entries
@@ -125,7 +125,7 @@ def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
     return specifications
 
 
-def strength_table(path: Path) -> Table:
+def strength_table(path: Path) -> CellTable:
     """Return the table of a file in which headings of line strengths are sought."""
     units = {name: column.kind.unit for name, column in _STRENGTH_COLUMNS.items()}
     return read_table(path, lambda name: units.get(name.lower()))

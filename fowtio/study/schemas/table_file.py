@@ -9,7 +9,7 @@ from math import isclose
 
 from fowtio.formats.csv_file import from_cell
 from fowtio.formats.tables.cells import MISSING, REMARKS, TOTAL, is_value
-from fowtio.formats.tables.table import Table, listed
+from fowtio.formats.tables.table import CellTable, listed
 from fowtio.formats.text import is_number, number
 from fowtio.formats.units import unit_factor
 from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value, store_values
@@ -34,7 +34,7 @@ class NamedColumns:
         Sentences on the columns that are left out.
     """
 
-    table: Table
+    table: CellTable
     lines: Sequence[int]
     cells: dict[str, list[str]]
     units: dict[str, str]
@@ -77,7 +77,7 @@ class NamedColumns:
 
 
 def named_columns(
-    table: Table, column_of: Callable[[str], Value | None], known: Sequence[Value]
+    table: CellTable, column_of: Callable[[str], Value | None], known: Sequence[Value]
 ) -> NamedColumns:
     """Sort the cells of a table by the columns that `column_of` finds for its names.
 
@@ -113,7 +113,7 @@ def named_columns(
     return found
 
 
-def _ends_with_sums(table: Table) -> bool:
+def _ends_with_sums(table: CellTable) -> bool:
     """Return whether the last row is called Total, and has nothing but sums of the others."""
     *rows, last = map(table.row, table.lines)
     if not TOTAL.fullmatch(next(filter(None, last))):
@@ -130,7 +130,9 @@ def _ends_with_sums(table: Table) -> bool:
     return all(sums) and (len(rows) > 1 or len(filled) < 2)
 
 
-def _as_remarks(table: Table, k: int, cells: Sequence[str], known: Sequence[Value]) -> str | None:
+def _as_remarks(
+    table: CellTable, k: int, cells: Sequence[str], known: Sequence[Value]
+) -> str | None:
     """Return None if an unknown column resembles an input. Else return any doubt about it."""
     name = table.names[k]
     if REMARKS.fullmatch(name) or not (name or k):  # the first may number the rows

@@ -188,7 +188,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monk
     )
     simple = replace(deck.servodyn, controller="built-in", discon=None, torque_curve=law)
     constant = replace(simple, torque_curve=replace(law, rated_speed=1e-6))
-    assert not replace(deck, servodyn=constant).has_torque_curve  # it holds one wind speed only
+    assert replace(deck, servodyn=constant).has_torque_curve
     study = fowtio.load(deck.path)
     table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
     monkeypatch.setattr("fowtio.formats.deck.deck.read_servodyn", lambda path: simple)

@@ -492,4 +492,4 @@ def test_thousands_are_sought_in_the_whole_of_a_series(tmp_path):
 
 def test_a_column_of_a_hindcast_without_a_heading_is_reported(tmp_path):
     rows = with_column(headed(KINDS["hindcast"]), "", 0.4)
-    assert read_metocean(written(tmp_path, rows)).report.unused == ("pressure", "column 6")
+    assert read_metocean(written(tmp_path, rows)).report.unused == ("pressure (hPa)", "column 6")

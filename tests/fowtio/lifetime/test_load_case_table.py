@@ -260,7 +260,7 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(study):
     settings = FatigueSettings(years=0.1, line_strength=(chain,), heel_limit=0.2, air_gap_limit=1.0)
     # In the table's own storm, a line goes slack.
     *operating, storm = study.loads.cases
-    cases = [*operating, replace(storm, sea=replace(storm.sea, significant_height=7.0))]
+    cases = [*operating, replace(storm, sea=replace(storm.sea, significant_height=6.0))]
     found = fatigue_study(replace(study.source, limits=limits), cases=cases, settings=settings)
     results = [row.result for row in found.criteria.values()]
     assert results == [*8 * ["passed"], "attention", "failed"]

@@ -279,7 +279,7 @@ def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
     ("text", "words"),
     [
         ("Lines,MBL\n1,6e6", "line 2.*check its unit"),
-        ("Lines,MBL [MN]\n1,6", r"expected \[kN\]"),
+        ("Lines,MBL [m]\n1,6", r"expected \[kN\]"),
         ("Lines,Diameter\n1,76", "in metres"),
         ("Lines,Slope\n1,3", "both Slope and K"),
         ("Lines,Component\n1,poliester", "did you mean polyester"),
