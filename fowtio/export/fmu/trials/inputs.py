@@ -47,6 +47,7 @@ _AMPLITUDES = {
 }
 _TORQUE_SHARE = 0.01  # amplitude of the generator torque over its mean
 _MINOR = 0.2  # of the strongest response to an input: weaker ones are compared with this part
+_ROUNDING = 1e-14  # in SI units; a smaller response is none, as that of a held blade pitch
 _NO_WAVES = {"Sea.HighCutoff": 0.0, "Swell.HighCutoff": 0.0}  # unlike Hs = 0, this keeps the drag
 
 
@@ -157,7 +158,7 @@ def _error_scales(responses: NDArray, units: list[str]) -> NDArray:
     size = np.linalg.norm(responses, axis=1)
     # Channels of different units are compared as fractions of the largest size with their unit.
     largest = largest_of_unit(size.max(axis=0), units)
-    largest = np.where(largest > 0, largest, np.inf)
+    largest = np.where(largest > _ROUNDING, largest, np.inf)
     strongest_fraction = (size / largest).max(axis=1, keepdims=True, initial=1e-6)
     return np.maximum(size, _MINOR * strongest_fraction * largest)
 
