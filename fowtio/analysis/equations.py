@@ -23,6 +23,7 @@ from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
 from model.turbine.structure.contributions import (
     constrained_dofs,
     constraint_contribution,
+    fairlead_inertia,
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
@@ -65,7 +66,8 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         platform_contribution(
             model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", heel
         ),
-        *_still_water_parts(model),
+        *_still_water_parts(model, heel),
+        *_at_fairleads(model),
         *dampers,
         *([hull.constant] if hull else []),
         *([model.base_modes.matrices] if model.base_modes else []),
@@ -123,10 +125,17 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
 
 
-def _still_water_parts(model: Model) -> list[ConstantMatrices]:
-    """Return the hydrostatics, and any additional matrices of HydroDyn."""
-    hydrostatics = hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume")
+def _still_water_parts(model: Model, heel: np.ndarray) -> list[ConstantMatrices]:
+    """Return the hydrostatics, and any additional matrices of HydroDyn, at a heel (3,) [rad]."""
+    source = "hydrodynamic coefficients and volume"
+    hydrostatics = hydrostatic_contribution(model.hydro, source, heel)
     return [hydrostatics, *([model.additional] if model.additional else [])]
+
+
+def _at_fairleads(model: Model) -> list[ConstantMatrices]:
+    """Return the inertia of the masses that the moorings attach to the platform, if any."""
+    inertia = model.mooring and fairlead_inertia(model.mooring)
+    return [inertia] if inertia and inertia.mass.any() else []
 
 
 def _steady_current(model: Model, current: np.ndarray) -> ConstantMatrices:
@@ -145,12 +154,12 @@ def hydro_loads(model: Model, system: System, mean: MeanPosition) -> HydroLoads:
 
     As in HydroDyn, they include the weight and the inertia of its ballast water and marine growth.
     """
-    parts = _still_water_parts(model)
+    heel = system.linear_turbine.heel
+    parts = _still_water_parts(model, heel)
     if system.current is not None:
         parts.append(_steady_current(model, system.current))
     source = model.source
     if source is not None and source.platforms is not None:
-        heel = system.linear_turbine.heel
         whole, without = (
             platform_contribution(body, model.gravity, "", heel) for body in source.platforms
         )

@@ -252,6 +252,8 @@ def _lost_line_dynamics(system: MooringSystem, to: str) -> Iterator[str]:
     assert system.dynamics is not None
     if to == "map":
         yield "drag, added mass and damping of the lines are left out"
+        if system.point_load[system.points["vessel"]].any():
+            yield "MAP++ ignores the masses and forces at fairleads; add them to the platform"
         if system.dynamics.viscoelastic.any():
             yield "the dynamic stiffness of the ropes is left out; they keep their static stiffness"
     elif system.dynamics.in_waves:

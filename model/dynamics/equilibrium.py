@@ -15,6 +15,7 @@ from model.dynamics.force import Force, LinearTerms
 
 MAX_STEPS = 50
 ENERGY_RTOL = 1e-19  # work of the residual over that of the largest forces; steps are below 1 µm
+_SMALLEST_STEP = 1e-11  # m or rad
 HORIZONTAL = ("surge", "sway", "yaw")  # a body can travel far in these before a force holds it
 MAX_DRIFT_STEPS = 400  # of up to MAX_DRIFT_RADIUS; 80 water depths for a moored floater
 MAX_DRIFT_RADIUS = 4.0  # of `Force.max_step`
@@ -282,7 +283,9 @@ def _newton(
         if trace.enabled():
             relative_work = work.sum(axis=1) / np.where(gross_work > 0, gross_work, 1.0)
             trace.iteration("mean equilibrium", count, relative_work.max(), ENERGY_RTOL)
-        if np.all(work.sum(axis=1) <= ENERGY_RTOL * gross_work):
+        # Mooring lines can balance each other, so that their sum is rounding from the start.
+        is_rounding = np.abs(step).max(axis=1, initial=0.0) < _SMALLEST_STEP
+        if np.all((work.sum(axis=1) <= ENERGY_RTOL * gross_work) | is_rounding):
             return position + step, stiffness
 
         # A catenary is far from linear, so no step exceeds the `max_step` of a force.

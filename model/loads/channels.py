@@ -19,10 +19,11 @@ from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
-from model.dynamics.force import Channel, ForceChannels
+from model.dynamics.force import Channel, ConstantMatrices, ForceChannels
 from model.dynamics.motion import as_real, polynomial, real_product
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
+from model.loads.tower_forces import tower_forces
 from model.mooring.channels import fairlead_channels
 from model.mooring.dynamic import nonlinear_variance_factor
 from model.system.assemble import MeanPosition, System, to_platform
@@ -30,6 +31,7 @@ from model.system.response import Response
 from model.turbine.control.response import ROTOR_SIGNALS
 from model.turbine.structure.frame import displaced_point
 from model.turbine.structure.interface import LinearTurbine
+from model.turbine.structure.kinematics import COORDINATES
 from model.turbine.structure.tower import TOWER_MODES
 
 _CHANNEL_OF_DOF = {
@@ -705,7 +707,7 @@ def motion_from_channels(
 
 
 def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine) -> LinearOutputs:
-    """Return the channels of the turbine, with the loads of the dampers that move in it."""
+    """Return the channels of the turbine, with the loads of dampers and added forces."""
     # The loads f - K x - B x' - M x'' have a row for each DOF, and then one for each channel.
     channels, loads = turbine.channels, turbine.loads
     of_channels = slice(len(turbine.dofs), None)
@@ -718,15 +720,19 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
     mean_load = loads.force[of_channels] + matrices[position] @ (offset * is_free)
     matrices = reindex(matrices, turbine.dofs, system.dofs)
 
-    # The force and moment of a damper pass through all sections of the tower below it.
-    for damper, height in system.dampers:
-        platform_rows = slice(len(PLATFORM_DOFS))
-        on_platform = np.stack([damper.stiffness, damper.damping, damper.mass])[:, platform_rows]
-        on_platform = reindex(on_platform, damper.dofs, system.dofs)
-        is_below = (channels.heights <= height) & np.isfinite(channels.heights)
-        added = -(channels.transfer * is_below[:, None]) @ on_platform
-        matrices = matrices + added
-        mean_load = mean_load + added[position] @ mean.offset
+    # The force and moment of a damper or a user's force pass through all sections below it.
+    on_tower = list(tower_forces(system, mean))
+    for part, height in (*system.dampers, *((f.constant, f.height) for f in on_tower)):
+        is_below = channels.below(height)
+        transfer = reindex(channels.transfer * is_below, PLATFORM_DOFS, part.dofs)
+        terms = np.stack([part.stiffness, part.damping, part.mass])
+        matrices = matrices - reindex(transfer @ terms, part.dofs, system.dofs)
+        load, _ = part.static(reindex(mean.offset, system.dofs, part.dofs))
+        mean_load = mean_load + transfer @ load
+        # The axes of the sections move under this mean load.
+        turning = (channels.transfer_slopes @ reindex(load, part.dofs, PLATFORM_DOFS)).T * is_below
+        matrices[position] += reindex(turning, COORDINATES, system.dofs)
+        mean_load = mean_load + reindex(turning, COORDINATES, turbine.dofs) @ (offset * is_free)
 
     outputs = make_outputs(
         channels.names,
@@ -744,6 +750,7 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
         outputs,
         turbine_weights=np.eye(len(loads.force))[of_channels],
         lag=lag,
+        in_response=tuple(f.in_response for f in on_tower if type(f.force) is not ConstantMatrices),
         gust_cumulants=turbine.gust_cumulants if turbine.stalls else None,
     )
 

@@ -142,7 +142,8 @@ class HydroLoads:
         if response.terms is None:
             raise ValueError("HydroLoads are given for a single floater only; switch them off")
         drift = response.terms.get(SecondOrderWaves.name, LinearTerms())
-        solved = LinearTerms.sum(response.terms.values())
+        on_tower = {force.name for force in self.system.forces_on_tower}
+        solved = LinearTerms.sum(t for name, t in response.terms.items() if name not in on_tower)
         means = self._second_order(solved.mean_force, drift.mean_force, np.zeros(_SIX))
         count = len(self.names)
         return ForceChannels(

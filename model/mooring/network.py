@@ -172,9 +172,9 @@ class MooringSystem:
         How far the seabed under each line lies below that of the system [m]. It is infinite for a
         line without seabed contact.
     point_mass, point_volume : (points,) array, optional
-        Mass and volume of connect points, always submerged [kg, m³].
+        Mass and volume of connect and vessel points, always submerged [kg, m³].
     point_force : (points, 3) array, optional
-        External force on connect points [N].
+        External force on these points [N].
     dynamics : LineDynamics, optional
         Without it the lines follow the platform quasi-statically.
     floater_origin : (floaters, 3) array, optional

@@ -732,12 +732,14 @@ def _line_forces(system: MooringSystem, spans: Spans) -> NDArray:
 def _loads(
     system: MooringSystem, offset: NDArray, arm: NDArray, position: NDArray, spans: Spans
 ) -> MooringForces:
-    """Return the end tensions of solved lines, and their resultant on each floater.
+    """Return the end tensions of solved lines, and the resultant on each floater.
 
+    It includes the weight, buoyancy and external force of the points on the floater.
     `arm` (..., fairleads, 3) are the lever arms of the fairleads, and `position` is that of all
     points.
     """
-    on_vessel = _line_forces(system, spans)[..., system.points["vessel"], :, None]
+    on_points = _line_forces(system, spans) + system.point_load
+    on_vessel = on_points[..., system.points["vessel"], :, None]
     total = _sum_on_floaters(system, on_vessel, skew(arm) @ on_vessel)[..., 0]
 
     anchor, fairlead = 0, 1  # along the last axis of the next three arrays
@@ -792,7 +794,8 @@ def _with_derivatives(
     force_stiffness = -d_force[..., vessel, :, :]
     is_rotation = np.arange(system.motions) % 6 >= 3
     d_arm = d_fairleads * is_rotation
-    moment_stiffness = skew(arm) @ force_stiffness + skew(force[..., vessel, :]) @ d_arm
+    on_vessel = (force + system.point_load)[..., vessel, :]
+    moment_stiffness = skew(arm) @ force_stiffness + skew(on_vessel) @ d_arm
 
     d_tension = _tension_gradient(spans.force, d_end_force)
     anchor, fairlead = 0, 1

@@ -104,9 +104,19 @@ class JoinedHull(Hull):
         return names
 
     def moved(self, shift: NDArray) -> JoinedHull:
-        """Return the shape of the hull, moved by a vector (3,) [m]."""
+        """Return the hull with all its parts, moved by a vector (3,) [m]."""
         layouts = [replace(layout, joints=layout.joints + shift) for layout in self.layouts]
-        return JoinedHull.of(layouts, fairleads=self.fairleads + shift)
+        translation = np.eye(4)
+        translation[:3, 3] = shift
+        return replace(
+            self,
+            layouts=tuple(layouts),
+            members=tuple(segment for layout in layouts for segment in layout.segments()),
+            outfit=translation @ self.outfit @ translation.T,
+            fairleads=self.fairleads + shift,
+            tower_base=None if self.tower_base is None else self.tower_base + shift,
+            openings=None if self.openings is None else self.openings + shift,
+        )
 
     def touches(self, point: NDArray, margin: float) -> bool:
         """Return whether a point (3,) lies in a member, or within a margin [m] of one."""

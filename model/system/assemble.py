@@ -152,6 +152,11 @@ class System:
             rotor.append(AerodynamicLag(self.linear_turbine.lag, self.linear_turbine.dofs))
         return [self.constant, PotentialFlow(self.hydro, low_frequency=self.low_frequency), *rotor]
 
+    @property
+    def forces_on_tower(self) -> list[Force]:
+        """The `user_forces` that act on a mode of the tower."""
+        return [force for force in self.user_forces if set(force.dofs) & set(TOWER_MODES)]
+
     @cached_property
     def of_turbine(self) -> np.ndarray:
         """The DOFs (q, q) as the turbine has them: surge to yaw are those of the tower base."""

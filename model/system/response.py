@@ -213,7 +213,8 @@ def solve(
     if excitation.mean_force is not None:
         check_restrained(system, mean.stiffness, excitation.mean_force)
     forces = system_forces(system, mean, drag, resolved_lines=settings.resolved_lines)
-    reported = water_forces(forces) if system.reports_water else ()
+    reported = [force.name for force in system.forces_on_tower]
+    reported += water_forces(forces) if system.reports_water else []
     solution = solver.solve(
         forces, excitation, settings, dofs=system.dofs, position=mean.offset, reported=reported
     )

@@ -3,13 +3,17 @@
 import re
 import shutil
 from dataclasses import replace
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
 
 import fowtio
 from fowtio.formats.openfast.input import read_input
+from model.conventions import lever_stiffness
+from model.dynamics.rigid_body import RigidBody
 from model.mooring.network import usual_dynamics
+from model.turbine.structure.contributions import hydrostatic_contribution, platform_contribution
 from model.turbine.structure.tower import TOWER_MODES, tower_modes
 from tests.support.openfast_samples import set_value
 
@@ -108,3 +112,72 @@ def test_rosco_filters_the_measured_wind_as_its_version_does(deck, version, corn
     )
     measured = fowtio.read(path).controller.estimator.measured
     assert np.roots(measured.denominator) == pytest.approx([-corner])
+
+
+def three_columns(path, shift):
+    """Write a hull with the tower on a column, whose centre lies at `shift` in the file."""
+
+    def at(radius, azimuth, z):
+        x, y = radius * np.array([np.cos(azimuth), np.sin(azimuth)]) + shift
+        return f"[{x:.4f}, {y:.4f}, {z}]"
+
+    corners = np.radians([180, 60, -60])
+    text = 'kind = "members"\n'
+    for k, (a, b) in enumerate(zip(corners, np.roll(corners, 1), strict=True)):
+        for name, joints, section in (
+            ("column", f"{at(30, a, -20)}, {at(30, a, 13)}", "diameter = 12.0"),
+            ("pontoon", f"{at(30, a, -18)}, {at(30, b, -18)}", "sides = [7.0, 4.0]"),
+        ):
+            text += f'[[members]]\nname = "{name} {k}"\njoints = [{joints}]\n{section}\n'
+            text += 'wall = 0.03\nballast = "variable"\n'
+    text += f"[[masses]]\njoint = {at(30, corners[1], 13)}\nmass = 5e4\n"
+    text += f"[tower]\njoint = {at(30, corners[0], 13)}\n"
+    text += "[mooring]\nline_length = 838.0\nline_diameter = 0.09\n"
+    text += f"fairleads = [{', '.join(at(36, a, -14) for a in corners)}]\n"
+    text += f"anchors = [{', '.join(at(837.6, a, -200) for a in corners)}]\n"
+    path.write_text(text)
+    return path
+
+
+BEAM_WIND = replace(
+    STORM,
+    wind_speed=11.0,
+    wind_heading=np.pi / 2,
+    sea=fowtio.SeaState(significant_height=4.0, peak_period=10.0, heading=np.pi / 2),
+)
+
+
+@pytest.mark.slow
+def test_a_hull_file_may_have_any_origin(tmp_path):
+    def found(name, shift):
+        hull = three_columns(tmp_path / f"{name}.toml", shift)
+        model = fowtio.build(fowtio.new_study(hull, tmp_path / name, tune=False).study)
+        table = fowtio.analyse(model, [BEAM_WIND])[0].to_pandas()
+        criteria = fowtio.fatigue_study(model, cases=[BEAM_WIND]).criteria
+        return table["mean"], table["std"], [c.value or 0.0 for c in criteria.values()]
+
+    mean, std, criteria = found("centre", (0.0, 0.0))
+    moved_mean, moved_std, moved_criteria = found("corner", (30.0, -7.3))
+    assert abs(np.degrees(mean["PtfmYaw"])) > 5
+    assert (abs(moved_mean - mean) <= 1e-3 * (std + abs(mean))).all()
+    assert moved_std.to_numpy() == pytest.approx(std.to_numpy(), rel=2e-3)
+    assert moved_criteria == pytest.approx(criteria, rel=2e-3)
+
+
+def test_buoyancy_and_weight_balance_about_any_origin():
+    """An upright body whose weight acts above its centre of buoyancy may yaw freely."""
+    centre = np.array([30.0, -7.0, 0.0])
+    body = RigidBody(mass=1025e4, centre=centre, inertia=np.eye(3))
+    hydro = SimpleNamespace(
+        density=1025.0, gravity=9.81, volume=1e4, centre_of_buoyancy=centre - [0, 0, 10]
+    )
+    buoyancy = np.array([[0.0, 0.0, 1025e4 * 9.81]])
+    hydro.hydrostatic_stiffness = lever_stiffness(centre[None], buoyancy)
+    angles = np.array([0.05, -0.08, 0.4])
+    parts = (
+        hydrostatic_contribution(hydro, "", angles),
+        platform_contribution(body, 9.81, "", angles),
+    )
+    load, stiffness = map(np.add, *(part.static(np.r_[0, 0, 0, angles]) for part in parts))
+    assert load == pytest.approx(0.0, abs=1.0)
+    assert stiffness == pytest.approx(0.0, abs=1.0)

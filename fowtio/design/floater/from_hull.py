@@ -206,12 +206,6 @@ class NewStudy:
                 f"the centre of the fairleads lies {eccentricity:.0f} m beside the centre of"
                 " buoyancy; lines and copies repeat around the z axis, and not around the hull"
             )
-        if (distance := np.hypot(*hull.centre_of_buoyancy[:2])) > np.cbrt(hull.volume) / 2:
-            notes.append(
-                f"offsets and heels are less accurate when the floater yaws by several degrees,"
-                f" because the origin lies {distance:.0f} m beside the centre of buoyancy; for a"
-                " design verdict, put the origin at the centre of the hull"
-            )
         if abs(offset := self._offset_at_rest) > _NOTABLE_OFFSET:
             notes.append(
                 f"the lines do not balance each other, and move the floater by about {offset:.1f} m"
@@ -462,7 +456,7 @@ def _deck_height(turbine: Turbine) -> float:
 def _read_for(
     path: str | Path, turbine: Turbine, changes: Mapping[str, float] | None = None
 ) -> HullFile:
-    """Return a hull file that can carry a turbine; raise FowtioError."""
+    """Return a centred hull file that can carry a turbine; raise FowtioError."""
     file = read_hull(path, tower_base=_deck_height(turbine), changes=changes)
     if file.hull is None:
         raise ModelError(
@@ -476,7 +470,7 @@ def _read_for(
             f"{turbine.name}: ElastoDyn has only the upper part of the tower; give the whole tower"
             f" in the table [tower] of {path}"
         )
-    return file
+    return file.centred()
 
 
 def _mounted(turbine: Turbine, file: HullFile) -> Turbine:

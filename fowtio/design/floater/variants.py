@@ -57,11 +57,19 @@ class HullVariants:
         variants = cls(
             study=study, path=source.study.hull, turbine=turbine, depth=model.depth, names=known
         )
-        if conflict := fixed_inertia(variants._proposal({}).hull, list(known.values())):
+        unchanged = variants._proposal({})
+        if conflict := fixed_inertia(unchanged.hull, list(known.values())):
             raise ModelError(f"{study.hull}: {conflict}")
         if lost := [*model.changes, *variants._lost_inputs()]:
             raise ModelError(f"a variant of {study.hull} would lack {', '.join(lost)}")
-        return variants
+
+        # The variants are centred, whereas the study's deck may have another origin.
+        shift = unchanged.turbine.structure.reference_point - model.structure.reference_point
+        extras = study.options.extras
+        points = np.reshape(extras.air_gap_points, (-1, 3)) + (shift * [1, 1, 0]).round(3)
+        extras = replace(extras, air_gap_points=tuple(map(tuple, points.tolist())))
+        options = replace(study.options, extras=extras)
+        return replace(variants, study=replace(study, options=options))
 
     def _lost_inputs(self) -> Iterator[str]:
         """Yield the inputs of study and deck that a new floater does not have."""

@@ -19,6 +19,7 @@ from fowtio.formats.openfast.input import InputFile, read_input
 from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
 from model.turbine.aero.dynamic_inflow import DynamicInflow
+from model.turbine.aero.nacelle import NacelleDrag
 from model.turbine.aero.tower import TowerDrag, TowerInfluence
 
 SOUND_SPEED = 335.0  # m/s
@@ -69,6 +70,7 @@ def aerodynamics_of(
             skew_factor=_skew_factor(source),
         ),
         tower=_tower(source) if source.flag("TwrAero", True) else None,
+        nacelle=_nacelle(source) if source.flag("NacelleDrag", False) else None,
         tower_influence=_tower_influence(source),
         unsteady=unsteady_aerofoils(source, hub_radius, sound_speed),
     )
@@ -103,6 +105,16 @@ def _tower(source: InputFile) -> TowerDrag:
         diameter=tower.numbers("TwrDiam"),
         coefficient=tower.numbers("TwrCd"),
     )
+
+
+def _nacelle(source: InputFile) -> NacelleDrag:
+    area, coefficient, centre = (
+        source.array(name, 1, 3)[0] for name in ("NacArea", "NacCd", "NacDragAC")
+    )
+    if min(*area, *coefficient) < 0:
+        found = f"{area.tolist()} m² and {coefficient.tolist()}"
+        raise FormatError(source.path, expected="NacArea and NacCd of 0 or more", found=found)
+    return NacelleDrag(area=area * coefficient, centre=centre)
 
 
 def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:

@@ -137,9 +137,11 @@ class Deck(Modules):
 
     @property
     def needs_no_library(self) -> bool:
-        """Whether the rotor turns at a fixed speed, or with the simple variable-speed control."""
-        state = self.condition.state
-        return state == "fixed speed" or (self.has_torque_curve and state == "operating")
+        """Whether the rotor has a fixed speed and pitch, or the simple variable-speed control."""
+        condition = self.condition
+        if condition.state == "fixed speed":
+            return condition.held_pitch is not None
+        return self.has_torque_curve and condition.state == "operating"
 
     @property
     def can_operate(self) -> bool:

@@ -82,7 +82,7 @@ def attachment_kind(word: str) -> str | None:
 def read_points(
     file: MooringFile, depth: float, bathymetry: Bathymetry | None, density: float, floaters: int
 ) -> Points:
-    """Return the listed points, followed by those of rods and free bodies.
+    """Return the listed points, followed by those of rods and bodies.
 
     `depth` [m] and `density` [kg/m³] are those of the water; `floaters` counts the turbines.
 
@@ -100,9 +100,7 @@ def read_points(
     for i, row in file.rows.get("rods", []):
         reader.rod(i, row)
     for i, row in file.rows.get("bodies", []):
-        is_free = reader.bodies[row[0]].body != 0
-        if is_free:
-            reader.free_body(i, row)
+        reader.body(i, row)
     return reader.points
 
 
@@ -154,15 +152,14 @@ class _Reader:
         on_seabed = row[4].lower() in ("seabed", "ground", "floor", "depth")
         position[2] = -self.depth_at(position) if on_seabed else self.numbers(i, [row[4]])[0]
 
-        # Points on the vessel get no mass or volume; only free points get force and drag.
-        mass, volume = self.numbers(i, row[5:7]) * (carrier.kind != "vessel")
+        mass, volume = self.numbers(i, row[5:7])
         loads = {"mass": mass, "volume": volume}
-        force = self.force(i, row)
-        if carrier.kind == "connect":
+        loads["force"] = self.force(i, row) * (carrier.kind != "fixed")
+        if carrier.kind == "connect":  # only free points get drag and added mass
             k = self.file.columns["points"].index("cda")
             # The row may end before CdA and Ca, which are then zero.
             drag, added = np.append(self.numbers(i, row[k : k + 2]), [0.0, 0.0])[:2]
-            loads |= {"force": force, "drag": [drag] * 2}  # across and along the axis
+            loads["drag"] = [drag] * 2  # across and along the axis
             loads["added_mass"] = [added * self.density * volume] * 2
         index = self.points.add(row[0], carrier, position, **loads)
         self.points.ends[row[0].upper()] = index, np.zeros(3)  # only a rod sets a direction
@@ -260,10 +257,16 @@ class _Reader:
             for node_length, at_end in zip(node_lengths, is_end, strict=True)
         ]
 
-    def free_body(self, i: int, row: list[str]) -> None:
-        """Add the free body of line `i`: one point for drag and added mass, and six masses."""
-        self.file.require_columns(i, row, 14, "14 columns of a free body")
+    def body(self, i: int, row: list[str]) -> None:
+        """Add the body of line `i`: one point for drag and added mass, and six masses.
+
+        A fixed body adds nothing, and neither does one on the floater without mass and volume.
+        """
         carrier = self.bodies[row[0]]
+        is_empty = not self.numbers(i, row[8:12:3]).any()
+        if carrier.kind == "fixed" or (carrier.kind == "vessel" and is_empty):
+            return
+        self.file.require_columns(i, row, 14, "14 columns of a body")
         mass_text, centre_text, inertia_text, volume_text, drag_text, added_text = row[8:14]
         mass, volume = self.numbers(i, [mass_text, volume_text])
 
@@ -282,7 +285,8 @@ class _Reader:
         to_pair = np.array([[0.5, 0.5, 0.0], [0.0, 0.0, 1.0]])
         loads = {"drag": to_pair @ drag, "added_mass": self.density * volume * to_pair @ added}
         name = f"Body{row[0]}"
-        self.points.add(name, carrier, np.zeros(3), axis=carrier.turn[:, 2], **loads)
+        if carrier.kind == "connect":
+            self.points.add(name, carrier, np.zeros(3), axis=carrier.turn[:, 2], **loads)
 
         # Masses of m/6 at ±arm on each axis reproduce the inertia: m arm² / 3 = ∫ x² dm.
         # They share the volume too, because MoorDyn applies the buoyancy at the centre of mass.

@@ -16,17 +16,18 @@ from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN
 from model.dynamics.equilibrium import static_terms
 from model.dynamics.force import ConstantMatrices, LinearisedForce, overrides
+from model.loads.tower_forces import tower_forces
 from model.system.assemble import natural_modes
 from model.turbine.control.response import ROTOR_SIGNALS
-from model.turbine.structure.tower import TOWER_MODES
 
 _TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 %
+_MODAL_RTOL = 0.1  # of the forces on the tower modes
 _AT_REST = 1e-6  # m or rad; smaller standard deviations are rounding errors
 
 
 @check("point", "user_force", "Check the dofs of the force and Model.dofs.")
 def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Report user forces that act on locked DOFs only, on the rotor, or on the tower."""
+    """Report user forces that act on locked DOFs only, on the rotor, or on no one tower point."""
     for force in model.forces:
         free_dofs = set(force.dofs) & set(point.system.dofs)
         subject = f"the force {force.name!r}"
@@ -42,11 +43,15 @@ def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding
                 f"The rotor's response lacks {subject}, because the closed-loop simulation omits"
                 " added forces.",
             )
-        if free_dofs.intersection(TOWER_MODES):
+    for on_tower in tower_forces(point.system, point.mean):
+        if on_tower.mismatch > _MODAL_RTOL:
             yield Finding(
-                f"on_tower_{force.name}",
-                f"The tower loads lack {subject}, which acts on the tower. The motions include it.",
-                remedy="Add its contribution to the tower loads, for example with Force.channels.",
+                f"on_tower_{on_tower.force.name}",
+                f"The tower loads can be wrong, because the force {on_tower.force.name!r} is not"
+                f" one load at one height. Such a load would have {100 * on_tower.mismatch:.0f} %"
+                " different components in the tower modes.",
+                remedy="Give the load at each point as a force of its own, with its components on"
+                " the platform.",
             )
 
 

@@ -12,11 +12,12 @@ from fowtio.errors import FormatError
 from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.report.table import number
 from fowtio.results.scene import panels as surface
-from fowtio.study.hull.file import read_hull
+from fowtio.study.building.hull import study_shape
 from fowtio.study.hull.meshes import hull_meshes
 from fowtio.study.hull.panels import whole
 from fowtio.study.hull.union_mesh import union_surface
 from model.hydro.strip.shape import MemberShape
+from model.turbine.structure.turbine import TurbineStructure
 
 SAME_VOLUME = 0.05  # a coarse mesh displaces a few per cent less than the hull
 _AROUND, _AROUND_BRACE = 20, 6  # panels on the circumference of members
@@ -62,12 +63,12 @@ def mesh_hull(panels: np.ndarray, name: str, freeboard: float) -> HullShape:
     return HullShape(panels=surface.coarsened(panels), source=source)
 
 
-def named_panels(path: Path, tower_base: float) -> np.ndarray:
+def named_panels(path: Path, structure: TurbineStructure) -> np.ndarray:
     """Return the panels (panels, 4, 3) [m] of a study's HullFile.
 
-    `tower_base` is the height of the tower base [m]. The file names a mesh or describes a hull.
+    The `structure` of the turbine stands on it. The file names a mesh or describes a hull.
     """
-    file = read_hull(path, tower_base=tower_base)
+    file = study_shape(path, structure)
     if file.hull is None and is_mesh(mesh := path.parent / file.shape["file"]):
         return read_mesh(mesh) * file.shape.get("scale", 1.0)
     if file.hull is None or file.kind == "barge":  # a moonpool is no member

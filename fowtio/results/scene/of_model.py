@@ -52,7 +52,7 @@ def _hull(model: Model) -> HullShape:
         return replace(shape, panels=joined([shape.panels, slender_panels]))
 
     if source and source.study.hull:
-        return with_mesh(named_panels(source.study.hull, freeboard), source.study.hull.name)
+        return with_mesh(named_panels(source.study.hull, model.structure), source.study.hull.name)
 
     of_members = member_hull(members)
     if displaced_volume(of_members.panels) >= _MOST_OF_THE_HULL * volume:

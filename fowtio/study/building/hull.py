@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 
@@ -13,7 +14,7 @@ from fowtio.errors import CaseError, ModelError, Problem
 from fowtio.formats.deck.hydro import deck_bodies
 from fowtio.formats.deck.modules import Modules
 from fowtio.study.building.parts import deck_members, study_members
-from fowtio.study.hull.file import read_hull
+from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.study_file import Study
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import ElasticHull, SectionLoad, end_loads
@@ -133,10 +134,16 @@ def _mass_centre_alerts(hull: ElasticHull, platform: RigidBody) -> Iterator[Aler
         yield Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)
 
 
+def study_shape(path: Path, structure: TurbineStructure) -> HullFile:
+    """Return the contents of a study's HullFile, in the frame of the model that has a turbine."""
+    file = read_hull(path, tower_base=structure.tower.base_height)
+    return file.under_tower(structure.reference_point)
+
+
 def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
     """Return the elastic hull whose frame follows from the study's HullFile; raise CaseError."""
     base = structure.tower.base_height
-    shape = read_hull(study.hull, tower_base=base).hull if study.hull else None
+    shape = study_shape(study.hull, structure).hull if study.hull else None
     if shape is None:
         text = "HullModes needs a deck with SubDyn (CompSub 1), or a HullFile with dimensions"
         raise _error(study, text)
@@ -149,7 +156,7 @@ def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
 def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Alert]]:
     """Return the model with the designed hull and the tower of a study, and a note on the tower."""
     if study.reballast and study.hull:
-        hull = read_hull(study.hull, tower_base=model.tower.base_height).hull
+        hull = study_shape(study.hull, model.structure).hull
         if hull is None:
             raise _error(study, f"Reballast needs a hull with tanks, but {study.hull} is a mesh")
         model = replace(model, designed_hull=hull)

@@ -39,6 +39,7 @@ from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, 
 from model.names import nearest
 from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
 from model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
+from model.sizing.joined_hull import JoinedHull
 from model.sizing.lines import LineType, Water, mooring_lines
 from model.sizing.rope_moorings import SYSTEMS
 from model.sizing.station_keeping import LINES, LineSection, likely_section
@@ -96,6 +97,39 @@ class HullFile:
     def braced(self) -> bool:
         """Whether the panel mesh has the slender members; that of a semi with pontoons has not."""
         return bool(self.bem["braces"]) and self.shape.get("pontoon_width") is None
+
+    def centred(self) -> HullFile:
+        """Return the floater with its origin above the centre of buoyancy, and a note if it moved.
+
+        Hydrodynamic coefficients are linear in the motion of their origin, in OpenFAST too. Far
+        from the hull's centre, a few degrees of yaw or heel would misplace them by metres.
+        """
+        if not isinstance(self.hull, JoinedHull):
+            return self
+        x, y, _ = self.hull.centre_of_buoyancy.round(3) + 0.0
+        if np.hypot(x, y) < _CENTRED:
+            return self
+        note = (
+            f"the origin of the study lies above the centre of buoyancy, at x = {x:g} m,"
+            f" y = {y:g} m of the hull file; give any further points from there"
+        )
+        return replace(self._moved(-x, -y), notes=(*self.notes, note))
+
+    def under_tower(self, axis: np.ndarray) -> HullFile:
+        """Return the floater in the frame of a model whose tower stands at a point (3,) [m]."""
+        if self.hull is None or self.hull.tower_base is None:
+            return self
+        x, y, _ = (axis - self.hull.tower_base).round(3)
+        return self._moved(x, y) if np.hypot(x, y) > _CENTRED / 2 else self
+
+    def _moved(self, x: float, y: float) -> HullFile:
+        assert isinstance(self.hull, JoinedHull)
+        shift = np.array([x, y, 0.0])
+        lines = self.lines
+        if lines is not None:
+            system = replace(lines.system, position=lines.system.position + shift)
+            lines = lines._replace(system=system)
+        return replace(self, hull=self.hull.moved(shift), lines=lines)
 
 
 def _read_profile(written: Any, folder: Path) -> np.ndarray:
@@ -168,6 +202,7 @@ HULLS = {
     kind: Schema(what=f"hull file of kind {kind}", sections={"": values})
     for kind, values in _SHAPES.items()
 }
+_CENTRED = 0.5  # m; an origin this close to the centre of buoyancy stays
 _SHALLOWEST = 0.15  # k h; below 0.14 Capytaine 3.0 has no Green function of finite depth
 _HEADINGS = tuple(map(float, range(0, 181, 10)))
 _BEM = (

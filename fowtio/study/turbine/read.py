@@ -54,6 +54,7 @@ from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine, blade_pitches, tower_alerts
 from model.turbine.aero.performance import RotorTable, spinning_inertia
 from model.turbine.control.controller import RotorController
+from model.turbine.control.fixed_speed import FixedSpeed
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.linearisation.generic_rotor import LinearisedLoads
 from model.turbine.linearisation.pitch import pitch_actuator
@@ -567,7 +568,8 @@ def _operation_of_deck(
     """Return the controller or steady schedule of a study that names none, and its rotor table.
 
     Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
-    OpenFAST's simple variable-speed control, unless the study frees the generator.
+    OpenFAST's simple variable-speed control, and a controller does not free a fixed speed, unless
+    the study frees the generator.
     """
     has_matrices_in_wind = bool(study.wind_speeds)
     servodyn = None if has_matrices_in_wind else deck.servodyn
@@ -581,13 +583,13 @@ def _operation_of_deck(
     if has_matrices_in_wind or not deck.can_operate:
         return None, None
     table = servodyn.discon.performance_file if servodyn and servodyn.discon else None
-    if condition.state == "fixed speed" and (speed := condition.fixed_speed):
-        fixed = RotorSchedule(
-            rated_power=np.inf,
-            rated_speed=speed,
-            minimum_speed=speed,
-            fine_pitch=condition.held_pitch,
-        )
-        return fixed, table
+    speed = condition.fixed_speed
+    if speed and condition.held_pitch is not None and not condition.is_stopped:
+        return FixedSpeed.at_pitch(speed, condition.held_pitch), table
     assert servodyn is not None
-    return deck_controller(servodyn, condition, gear_ratio), table
+    controller = deck_controller(servodyn, condition, gear_ratio)
+    is_held = condition.state == "fixed speed" and GENERATOR not in (study.dofs or ())
+    if speed and is_held and controller.pitch is not None:
+        start, time = condition.initial_pitch, deck.duration / 2
+        return FixedSpeed.under_control(speed, controller.pitch, start, time), table
+    return controller, table

@@ -18,6 +18,7 @@ from model.turbine.aero.blade_element import (
     WakeModel,
     blade_performance,
 )
+from model.turbine.aero.nacelle import NacelleDrag
 from model.turbine.aero.performance import RotorPerformance
 from model.turbine.aero.tower import TowerDrag, TowerInfluence
 from model.turbine.aero.unsteady import UnsteadyAerofoils
@@ -28,7 +29,7 @@ from model.turbine.structure.turbine import Rotor
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Aerodynamics:
-    """Blade sections, wake model and tower drag, as in AeroDyn's input files.
+    """Blade sections, wake model and drag, as in AeroDyn's input files.
 
     Attributes
     ----------
@@ -36,6 +37,8 @@ class Aerodynamics:
         For the hub loss [m].
     tower : TowerDrag or None
         None omits the aerodynamic loads on the tower.
+    nacelle : NacelleDrag or None
+        None omits those on the nacelle.
     tower_influence : TowerInfluence or None
         None if the tower does not disturb the wind at the blades.
     unsteady : UnsteadyAerofoils or None
@@ -48,6 +51,7 @@ class Aerodynamics:
     hub_radius: float = 0.0
     wake: WakeModel = field(default_factory=WakeModel)
     tower: TowerDrag | None = None
+    nacelle: NacelleDrag | None = None
     tower_influence: TowerInfluence | None = None
     unsteady: UnsteadyAerofoils | None = None
     is_generic: bool = False

@@ -1,4 +1,4 @@
-"""Loads of the air on the blade elements and the tower, linearised about the mean state.
+"""Loads of the air on the blade elements, linearised about the mean state.
 
 The force on an element depends on its `flow`: the relative wind normal to the blade and against the
 rotation, the attitude of the chord, and the skew of the wake. The flow follows from the kinematics
@@ -25,13 +25,12 @@ from numpy.typing import NDArray
 from model.compiled import stacked
 from model.conventions import unit_vector
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
-from model.interpolation import interpolate
 from model.reuse import cached_property
 from model.turbine.aero.aerodynamics import Aerodynamics
 from model.turbine.aero.blade_element import BladeElementRotor, induced_velocity, section_forces
 from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.aero.tower import cross_flow_drag
 from model.turbine.aero.unsteady import unsteady_slopes
+from model.turbine.aeroelastic.drag import WindDrag
 from model.turbine.aeroelastic.element_axes import orient_elements
 from model.turbine.structure.kinematics import PITCH, BladePoints, Pose
 from model.turbine.structure.loads import LinearLoads, MeanState
@@ -539,82 +538,11 @@ class AerodynamicLoads:
         flow[..., VELOCITY] = (self.refined(self.elements.axes[0]) @ change[..., None])[..., 0]
         return flow
 
-    @property
-    def tower_heights(self) -> NDArray:
-        """Heights of the tower's drag nodes [m]; without drag, those of base and top."""
-        drag = self.air.aerodynamics.tower
-        return self.state.kinematics.heights[:2] if drag is None else drag.height
-
     @cached_property
-    def tower_nodes(self) -> tuple[NDArray, NDArray, NDArray]:
-        """How the drag nodes of the tower relate to its structural nodes.
-
-        As in AeroDyn, the drag is evaluated at its own nodes and interpolated.
-
-        Returns
-        -------
-        factor : (drag nodes,) array
-            ½ ρ D Cd [kg/m²].
-        weights : (drag nodes, structural nodes + 2) array
-            They interpolate positions from the base, the structural nodes and the top.
-        lengths : (structural nodes, drag nodes) array
-            They turn drag per length into nodal forces [m].
-        """
-        tower = self.state.kinematics.structure.tower
-        height = self.state.kinematics.modes.height
-        drag = self.air.aerodynamics.tower
-        levels = np.r_[tower.base_height, height, tower.top_height]
-        drag_heights = self.tower_heights
-        if drag is None:
-            factor = 0 * drag_heights
-        else:
-            factor = self.air.density / 2 * drag.diameter * drag.coefficient
-        # Interpolating an identity matrix gives the weights of the interpolation.
-        to_structural_nodes = interpolate(height, drag_heights, np.eye(len(drag_heights)))
-        lengths = to_structural_nodes * tower.length / tower.nodes
-        weights = interpolate(drag_heights, levels, np.eye(len(levels)))
-        return factor, weights, lengths
-
-    def tower_points(self, pose: Pose) -> NDArray:
-        """Return the positions (poses, nodes, 3) of the nodes of the tower's drag [m]."""
-        axis = np.concatenate([pose.base[:, None], pose.tower, pose.top[:, None]], axis=1)
-        return self.tower_nodes[1] @ axis
-
-    def _tower_drag(self, pose: Pose) -> tuple[NDArray, NDArray]:
-        """Return the drag's loads (poses, rows), and its slopes (poses, nodes, 3, 3) per length."""
-        factor, _, lengths = self.tower_nodes
-        wind = self.air.wind.velocity(self.tower_points(pose))
-        variance = self.air.turbulence**2 * (2 + COMPONENT_RATIOS[1] ** 2)
-        force, slope = cross_flow_drag(factor, wind, pose.platform[..., 2], variance)
-        return pose.tower_loads(lengths @ force), slope
-
-    @cached_property
-    def tower_sensitivity(self) -> NDArray:
-        """The loads (nodes, rows, 3) per unit of the wind at each of the `tower_points`."""
-        _, _, lengths = self.tower_nodes
-        unit_loads = np.tensordot(lengths, self.state.pose.tower_rows[0], (0, 0))
-        _, slopes = self._tower_drag(self.state.pose)
-        return unit_loads @ slopes[0]
-
-    @cached_property
-    def tower(self) -> LinearLoads:
-        """The mean force, damping and stiffness (loads, coordinates) of the wind drag on the tower.
-
-        The derivatives are central differences over poses in which one coordinate is perturbed.
-        """
-        state = self.state
-        mean_loads, _ = self._tower_drag(state.pose)
-        varied_loads, _ = self._tower_drag(state.perturbed_poses)
-        # The velocity of a node acts as the opposite wind.
-        motion = self.state.central_difference(self.tower_points(self.state.perturbed_poses))
-        # n: node, p: generalised load (row), i: wind component, c: coordinate
-        damping = np.einsum("npi,cni->cp", self.tower_sensitivity, motion)
-        return LinearLoads(
-            force=mean_loads[0],
-            mass=state.padded_with_locked(0 * damping),
-            damping=state.padded_with_locked(damping),
-            stiffness=-state.jacobian(varied_loads),
-        )
+    def drag(self) -> WindDrag:
+        """The drag on tower and nacelle."""
+        air = self.air
+        return WindDrag(self.state, air.aerodynamics, air.wind, air.density, air.turbulence)
 
     def wind_patterns(self, position: NDArray) -> NDArray:
         """Return the wind (4, ..., 3) at positions (..., 3) per unit of the four wind inputs.
@@ -629,10 +557,10 @@ class AerodynamicLoads:
 
     @cached_property
     def wind_loads(self) -> tuple[NDArray, NDArray]:
-        """The loads (rows, 4) per unit of the `wind_patterns`, on the blades and on the tower."""
+        """The loads (rows, 4) per unit of the `wind_patterns`, on the blades and of the `drag`."""
         blades = self.flow_change(self.wind_patterns(self.elements.points.position[0]))
-        tower = self.wind_patterns(self.tower_points(self.state.pose)[0])
-        return self.loads_of(blades).T, np.einsum("npi,kni->pk", self.tower_sensitivity, tower)
+        at_points = self.wind_patterns(self.drag.points(self.state.pose)[0])
+        return self.loads_of(blades).T, np.einsum("npi,kni->pk", self.drag.sensitivity, at_points)
 
 
 def _quarter_turn(vector: NDArray) -> NDArray:

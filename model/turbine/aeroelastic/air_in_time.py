@@ -1,7 +1,7 @@
 """Loads of the air on the blade elements and the tower in their instantaneous flow.
 
 These are the models that `aerodynamics` linearises: tower influence, momentum balance, dynamic
-inflow, skewed wake, unsteady aerofoils and tower drag. The time constants of the dynamic inflow,
+inflow, skewed wake, unsteady aerofoils and drag. The time constants of the dynamic inflow,
 and the induction in the angle of the skewed wake, keep their mean values.
 
 Theory: docs/theory/turbine.md#blade-loads-in-time
@@ -78,7 +78,7 @@ class AirInTime:
         def instantaneous_loads(block: slice) -> NDArray:
             elements = elements_of(block)
             flow, drag = self._flow_and_drag(time[block], elements, rates[block])
-            return _total_loads(elements, self._rotor_forces(flow, step), drag)
+            return self._total_loads(elements, self._rotor_forces(flow, step), drag)
 
         if not self.air.operating:  # without wake and unsteady aerofoils, the air has no memory
             return np.concatenate(list(self.map_blocks(instantaneous_loads, blocks)))
@@ -97,7 +97,8 @@ class AirInTime:
             lead_in = min(block.start, _LEAD_IN)
             force = self._rotor_forces(flow[block.start - lead_in : block.stop + _LEAD_OUT], step)
             # The poses of an hour would take a gigabyte if they were kept.
-            return _total_loads(elements_of(block), force[lead_in : lead_in + _BLOCK], drag[block])
+            elements = elements_of(block)
+            return self._total_loads(elements, force[lead_in : lead_in + _BLOCK], drag[block])
 
         return np.concatenate(list(self.map_blocks(loads, blocks)))
 
@@ -108,11 +109,11 @@ class AirInTime:
     def _flow_and_drag(
         self, time: NDArray, elements: BladeElementsInPose, rates: NDArray
     ) -> tuple[NDArray, NDArray]:
-        """Return the flow at the blades without the wake, and the drag of the tower.
+        """Return the flow at the blades without the wake, and the drag of tower and nacelle.
 
         `rates` (instants, coordinates) are the velocities of the elements' pose. The flow
         (instants, blades, elements, 4) holds axial and tangential velocity, chord angle and
-        skewed-wake correction. The drag (instants, nodes, 3) [N] acts at the structural nodes.
+        skewed-wake correction. The drag (instants, points, 3) is that at the points of `WindDrag`.
         """
         blade = self.air.aerodynamics.blade
         wind = self.air.wind
@@ -125,14 +126,10 @@ class AirInTime:
             gusts = np.tensordot(self.turbulence(time, points), wind.axes, (-1, 1))
             return gusts - (later_points - points) / _INSTANT
 
-        # The drag is quadratic in the part of the relative wind that is normal to the tower.
-        nodes = self.mean.tower_points(pose)
-        across = wind.velocity(nodes) + varying_wind(nodes, self.mean.tower_points(later))
-        up = pose.platform[..., 2:]  # the z axis of the platform, as a column
-        across -= across @ up * up.mT
-        # `factor` is ½ ρ D Cd, and `lengths` lumps the drag per length at the structural nodes.
-        factor, _, lengths = self.mean.tower_nodes
-        drag = (factor * np.linalg.norm(across, axis=-1))[..., None] * across
+        body = self.mean.drag
+        nodes = body.points(pose)
+        at_nodes = wind.velocity(nodes) + varying_wind(nodes, body.points(later))
+        across = body.across_tower(pose, at_nodes)
 
         # The blades also meet the tower's disturbance of that wind.
         points = elements.points.position
@@ -140,7 +137,7 @@ class AirInTime:
         relative = elements.relative + varying_wind(points, later_points)
         relative += self._tower_influence(pose, points, nodes, across)
         wake = self.mean.skew if self.air.operating else None
-        return elements.flow(relative, wake).astype(np.float32), lengths @ drag
+        return elements.flow(relative, wake).astype(np.float32), body.in_wind(pose, at_nodes)
 
     def _tower_influence(
         self, pose: Pose, points: NDArray, nodes: NDArray, across: NDArray
@@ -164,7 +161,7 @@ class AirInTime:
         height = height[beside]
 
         # Each point meets the flow around the section of the tower at its height.
-        levels = self.mean.tower_heights
+        levels = self.mean.drag.heights
         index = np.interp(height, levels, np.arange(len(levels)))
         below = np.minimum(index.astype(int), len(levels) - 2)
         share = (index - below)[:, None]
@@ -212,8 +209,7 @@ class AirInTime:
         per_length = lift_and_drag(blade, axial, tangential, lift, drag, self.air.density)
         return per_length * blade.length[:, None]
 
-
-def _total_loads(elements: BladeElementsInPose, force: NDArray, drag: NDArray) -> NDArray:
-    """Return the generalised loads (instants, rows) of the blades' forces and the tower's drag."""
-    # The loads at each azimuth count all blades, so their mean is that of the rotor.
-    return elements.pose.tower_loads(drag) + elements.loads(force).mean(axis=1)
+    def _total_loads(self, elements: BladeElementsInPose, force: NDArray, drag: NDArray) -> NDArray:
+        """Return the generalised loads (instants, rows) of the blades' forces and the drag."""
+        # The loads at each azimuth count all blades, so their mean is that of the rotor.
+        return self.mean.drag.loads(elements.pose, drag) + elements.loads(force).mean(axis=1)

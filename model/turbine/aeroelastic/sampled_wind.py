@@ -122,10 +122,10 @@ class WindOfField(RecordedWind):
         aero = self.turbine.aerodynamic
         state = self.turbine.state
         # The derivatives of the positions have the shape (nodes, 3, coordinates).
-        d_position = state.jacobian(aero.tower_points(state.perturbed_poses))
-        nodes = aero.tower_points(state.pose) + np.tensordot(displacement, d_position, (1, 2))
+        d_position = state.jacobian(aero.drag.points(state.perturbed_poses))
+        nodes = aero.drag.points(state.pose) + np.tensordot(displacement, d_position, (1, 2))
         wind = self.at(self.time, nodes)  # (instants, nodes, 3)
-        loads_per_wind = aero.tower_sensitivity @ aero.air.wind.axes  # (nodes, rows, 3)
+        loads_per_wind = aero.drag.sensitivity @ aero.air.wind.axes  # (nodes, rows, 3)
         return np.tensordot(wind, loads_per_wind, ((1, 2), (0, 2)))
 
     def _std_about_effective(self, local: NDArray, effective: NDArray) -> float:

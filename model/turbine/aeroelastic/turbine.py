@@ -250,7 +250,9 @@ class AeroelasticTurbine(LinearTurbine):
         """The loads (rows, dofs) of structure, generator and linear aerodynamics."""
         if self.air is None:
             return self.without_air
-        return self._per_dof(self._structural + self.aerodynamic.rotor + self.aerodynamic.tower)
+        return self._per_dof(
+            self._structural + self.aerodynamic.rotor + self.aerodynamic.drag.linear
+        )
 
     @cached_property
     def without_air(self) -> LinearLoads:
@@ -510,10 +512,10 @@ class AeroelasticTurbine(LinearTurbine):
         force_per_flow = aero.sensitivity[at_blades, :, :3, VELOCITY]
         force_per_wind = force_per_flow @ aero.elements.axes[0, at_blades] / rotor.blades
         # `forces` (points, 3, 3) is the force vector per unit wind vector on blades and tower.
-        forces = np.vstack([force_per_wind.reshape(-1, 3, 3), aero.tower_sensitivity[:, :3]])
+        forces = np.vstack([force_per_wind.reshape(-1, 3, 3), aero.drag.sensitivity[:, :3]])
         points = (
             aero.elements.points.position[0, at_blades].reshape(-1, 3),
-            aero.tower_points(self.state.pose)[0],
+            aero.drag.points(self.state.pose)[0],
         )
         # The columns k of `axes` are the longitudinal, lateral and vertical wind direction. At each
         # point n, the first two winds count with the force in their own direction.

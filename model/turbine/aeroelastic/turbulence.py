@@ -110,7 +110,7 @@ class TurbulentLoads:
         locked = loads.state.kinematics.locked
         self.orders = blades * (_TABULATED[:1] if locked else _TABULATED)  # only order 0 if locked
 
-        on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
+        on_tower = (loads.drag.sensitivity @ loads.air.wind.axes) * needed[:, None]
         self.quadratic = not loads.air.operating and loads.air.disk_wind_std > 0
         if self.quadratic:
             # The products of gusts act as further wind components on parked and idling blades.
@@ -152,7 +152,7 @@ class TurbulentLoads:
         plane = loads.air.wind.axes[:, 1:]
         at_blades, at_tower = (
             grid.weights((points - pose.apex[0]).reshape(-1, 3) @ plane)
-            for points in (position, loads.tower_points(pose)[0])
+            for points in (position, loads.drag.points(pose)[0])
         )
 
         shape = (len(self.orders), grid.size, rank + on_tower.shape[1], components)

@@ -362,11 +362,11 @@ def aeroelastic_loads(
         inflow=DynamicInflow() if frozen_wake else None,  # its constant matrices are frozen
     )
     loads = AerodynamicLoads(MeanState(kinematics, coordinates, point.rotor_speed), air)
-    linear = loads.rotor + loads.tower
+    linear = loads.rotor + loads.drag.linear
     # The wind input of a linearisation scales the whole profile, and drag is quadratic in it.
     profile = air.wind.velocity(loads.elements.points.position) / point.wind_speed
     (of_blades,) = loads.loads_of(loads.flow_change(profile))
-    per_wind = of_blades + 2 * loads.tower.force / point.wind_speed
+    per_wind = of_blades + 2 * loads.drag.linear.force / point.wind_speed
     columns = [linear.force, per_wind, -linear.stiffness[:, PITCH], -linear.damping[:, GENERATOR]]
     rows = [kinematics.load_names.index(name) for name in (THRUST_ROW, TORQUE_ROW, "surge")]
     return np.column_stack(columns)[rows]

@@ -66,17 +66,24 @@ class TurbineChannels:
     transfer : (channels, 6) array
         The channels per unit of a load that acts on the turbine above their section, given as force
         and moment about the platform's origin.
+    transfer_slopes : (coordinates, channels, 6) array
+        Its derivatives by the `COORDINATES`, with which the axes of the sections move.
     """
 
     names: tuple[str, ...]
     selection: NDArray
     heights: NDArray
     transfer: NDArray
+    transfer_slopes: NDArray
 
     @property
     def units(self) -> tuple[str, ...]:
         """SI units."""
         return tuple(definition(name).unit for name in self.names)
+
+    def below(self, height: float) -> NDArray:
+        """Return which channels (channels, 1) belong to sections below a height [m]."""
+        return ((self.heights <= height) & np.isfinite(self.heights))[:, None]
 
 
 def turbine_channels(
@@ -123,12 +130,16 @@ def turbine_channels(
     )
     # A force and moment f (6,) on the nacelle cause the generalised loads N f. The first six of
     # these, p = N[:6] f, act on the platform. The channels are therefore selection N N[:6]⁻¹ p.
-    per_nacelle_load = state.pose.nacelle_rows[0]  # N (rows, 6) in the only pose, the mean one
+    transfer, varied = (
+        selection @ pose.nacelle_rows @ np.linalg.inv(pose.nacelle_rows[:, :6])
+        for pose in (state.pose, state.perturbed_poses)
+    )
     return TurbineChannels(
         names=names,
         selection=selection,
         heights=np.array([heights.get(name, np.inf) for name in names]),
-        transfer=selection @ per_nacelle_load @ np.linalg.inv(per_nacelle_load[:6]),
+        transfer=transfer[0],
+        transfer_slopes=np.moveaxis(state.jacobian(varied), -1, 0),
     )
 
 
@@ -196,7 +207,7 @@ def matrix_loads(
     structural = structural_loads(state)
     nacelle_load = turbine.force[:6] - structural.force[:6]
     # The axes of the sections move under this mean load, which acts as a stiffness.
-    d_position = _change_with_axes(state, channels.selection, nacelle_load)
+    d_position = (channels.transfer_slopes @ nacelle_load).T
     # A channel is the whole load on the platform, corrected by what acts below its section.
     # `selection` gives the channels from the generalised loads, and `transfer` from a load above
     # their section, expressed about the platform's origin.
@@ -263,9 +274,3 @@ def _drag_below(
     loads = loads @ turbine.frame.motion(PLATFORM_DOFS)
     is_tower_section = np.isfinite(channels.heights)
     return (channels.transfer * loads).sum(axis=1) * is_tower_section
-
-
-def _change_with_axes(state: MeanState, selection: NDArray, load: NDArray) -> NDArray:
-    """Return the slopes (channels, coordinates) of channels whose axes move under a load (6,)."""
-    twists = state.perturbed_poses.nacelle_rows
-    return state.jacobian(selection @ twists @ np.linalg.inv(twists[:, :6]) @ load)

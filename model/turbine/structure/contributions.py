@@ -11,12 +11,19 @@ from dataclasses import replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, move_matrix
+from model.conventions import (
+    PLATFORM_DOFS,
+    attitude,
+    attitude_rate,
+    lever_stiffness,
+    move_matrix,
+    point_motion,
+)
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringSystem, mooring_state
-from model.turbine.structure.frame import Frame
+from model.turbine.structure.frame import Frame, displaced_point
 from model.turbine.structure.turbine import TurbineMatrices, platform_matrices
 
 PENALTY_FREQUENCY = 300.0  # rad/s; the compliance changes a mode at 3 Hz by less than 0.2 %
@@ -50,16 +57,39 @@ def platform_contribution(
     )
 
 
-def hydrostatic_contribution(hydro: HydroCoefficients, source: str) -> ConstantMatrices:
-    """Return the hydrostatic stiffness and the buoyancy force at the centre of buoyancy."""
+def hydrostatic_contribution(
+    hydro: HydroCoefficients, source: str, angles: ArrayLike = (0.0, 0.0, 0.0)
+) -> ConstantMatrices:
+    """Return the hydrostatic stiffness and the buoyancy, at roll, pitch and yaw (3,) [rad].
+
+    They are linear in the motion of the point at still water above the centre of buoyancy. Its
+    lever about the origin turns exactly, as that of the weight does. The result therefore does not
+    depend on where the origin lies.
+    """
+    centre = np.zeros(3)
+    if hydro.centre_of_buoyancy is not None:
+        centre[:2] = hydro.centre_of_buoyancy[:2]
     lift = hydro.density * hydro.gravity * (hydro.volume or 0.0)
-    x, y = (0.0, 0.0) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy[:2]
-    force = np.array([0.0, 0.0, lift, y * lift, -x * lift, 0.0])
-    stiffness = (
-        np.zeros((6, 6)) if hydro.hydrostatic_stiffness is None else hydro.hydrostatic_stiffness
-    )
+    buoyancy = lift * np.eye(6)[2]
+    stiffness = hydro.hydrostatic_stiffness
+    stiffness = np.zeros((6, 6)) if stiffness is None else stiffness
+    at_centre = move_matrix(stiffness - lever_stiffness(centre[None], buoyancy[None, :3]), centre)
+
+    # The origin's translation is chosen so that the centre stays in place.
+    angles = np.asarray(angles, dtype=float)
+    arm = attitude(angles) @ centre
+    load = buoyancy - at_centre[:, 3:] @ angles
+    _, motion = displaced_point(centre, np.r_[np.zeros(3), angles])
+    to_origin = Frame(tuple(arm)).motion(PLATFORM_DOFS).T
+    turning = lever_stiffness(arm[None], load[None, :3])
+    turning[:, 3:] = turning[:, 3:] @ attitude_rate(angles)
     return ConstantMatrices(
-        "hydrostatics", PLATFORM_DOFS, stiffness=stiffness, force=force, source=source
+        "hydrostatics",
+        PLATFORM_DOFS,
+        stiffness=to_origin @ at_centre @ motion + turning,
+        force=to_origin @ load,
+        point=np.r_[centre - arm, angles],
+        source=source,
     )
 
 
@@ -120,6 +150,14 @@ def mooring_contribution(
         point=offset,
         source=source,
     )
+
+
+def fairlead_inertia(mooring: MooringSystem) -> ConstantMatrices:
+    """Return the inertia of the masses at vessel points, whose weight is a mooring force."""
+    vessel = mooring.points["vessel"]
+    motion = point_motion(mooring.position[vessel])
+    mass = np.einsum("p,pki,pkj->ij", mooring.point_mass[vessel], motion, motion)
+    return ConstantMatrices("masses at fairleads", PLATFORM_DOFS, mass=mass, source="mooring file")
 
 
 def turbine_contribution(turbine: TurbineMatrices) -> ConstantMatrices:

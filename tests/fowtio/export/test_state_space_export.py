@@ -172,7 +172,7 @@ def test_exported_matrices_have_mass_and_aerodynamic_damping(results, oc4):
     np.linalg.cholesky(data.mass.values)
     assert "aerodynamic" in data.damping.long_name
     added = results.model.additional.damping[0, 0]
-    added += results.points[0].system.linear_turbine.aerodynamic.tower.damping[0, 0]
+    added += results.points[0].system.linear_turbine.aerodynamic.drag.linear.damping[0, 0]
     # OpenFAST's linearisation of the same rotor, without tower drag; the BEM models differ.
     assert data.damping.values[0, 0] - added == pytest.approx(linearised.damping[0, 0], rel=0.1)
 

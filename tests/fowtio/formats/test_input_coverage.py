@@ -154,10 +154,10 @@ def test_a_second_blade_may_differ_in_mass_while_the_rotor_turns(deck, name, in_
 
 @pytest.mark.extended
 def test_parameters_are_reported_only_with_their_switch(deck):
-    samples.set_value(deck / "AeroDyn.dat", "NacCd", "1, 1, 1")
-    assert "NacCd" not in reported(deck / "operating.fst")
-    samples.set_value(deck / "AeroDyn.dat", "NacelleDrag", "True")
-    assert "NacCd" in reported(deck / "operating.fst")
+    samples.set_value(deck / "AeroDyn.dat", "TFinFile", '"fin.dat"')
+    assert "TFinFile" not in reported(deck / "operating.fst")
+    samples.set_value(deck / "AeroDyn.dat", "TFinAero", "True")
+    assert "TFinFile" in reported(deck / "operating.fst")
 
 
 @pytest.mark.parametrize(

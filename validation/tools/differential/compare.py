@@ -43,6 +43,8 @@ def predict(main: Path) -> Prediction:
             table = pd.DataFrame([found.mean, found.std], columns=list(found.names))
             if item.case.parked:  # the pitch is then an input
                 table["BldPitch1"] = [item.case.parked.blade_pitch, 0.0]
+            elif "RotSpeed" not in table:  # the speed is held
+                table["RotSpeed"] = [item.point.turbine.rotor_speed, 0.0]
             values = table.reindex(columns=list(CHANNELS), fill_value=0.0).to_numpy().ravel()
     except FowtioError as error:
         messages = [str(error)]

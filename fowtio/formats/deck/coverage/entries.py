@@ -27,6 +27,7 @@ from fowtio.formats.deck.coverage.rules import (
 )
 from fowtio.formats.deck.fast7_input import is_fast7
 from fowtio.formats.deck.turbine.elastodyn import blade_mass
+from fowtio.formats.deck.turbine.servodyn import prescribed_loads
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import FEAMOORING
 from fowtio.formats.mooring.map import MAP
@@ -416,6 +417,9 @@ SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "differs": lambda file, item: len(_of_blades(file, item, read_bytes)) > 1,
     "other_stiffness": lambda file, item: len(_of_blades(file, item, _elastic_values)) > 1,
     "imbalance": lambda file, item: np.ptp(np.log([*_of_blades(file, item, _static_moment)])),
+    "varies": lambda file, item: any(
+        np.ptp(prescribed_loads(path), axis=0).any() for path in file.named_files(item)
+    ),
     "repeated": lambda file, item: any(
         key(other.name) == key(item.name) and other.line < item.line for other in file.items
     ),

@@ -51,19 +51,17 @@ class Condition:
 
     @property
     def state(self) -> str:
-        """One of "parked", "idling", "fixed speed" (with fixed pitch) and "operating".
+        """One of "parked", "idling", "fixed speed" and "operating".
 
         `fixed_speed` is None if the rotor turns freely, and `held_pitch` under pitch control.
         """
         if self.fixed_speed == 0:
             return "parked"
-        if self.held_pitch is None:
-            return "operating"
-        if abs(self.held_pitch) > FEATHERED:
+        if abs(self.held_pitch or 0.0) > FEATHERED:
             return "idling"
         if self.fixed_speed is not None:
             return "fixed speed"
-        return "operating" if self.generating else "idling"
+        return "operating" if self.generating or self.held_pitch is None else "idling"
 
     @property
     def is_stopped(self) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -13,17 +14,23 @@ from fowtio.formats.deck.turbine.baseline_control import baseline_control
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.discon import DISCON, Discon, read_discon
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
-from fowtio.formats.text import find_file, read_bytes
+from fowtio.formats.text import find_file, number_table, read_bytes, read_lines
 from model.conventions import freeze
 
 CONTROL_PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
 _OLD_PARTS = {"N": "nacelle", "T": "tower"}  # CompNTMD and CompTTMD, up to OpenFAST 2.5
-_INDEPENDENT, _OMNI_XY, _OMNI_XYZ, _LIQUID = 1, 2, 3, 5  # StC_DOF_MODE of OpenFAST 5
+_INDEPENDENT, _OMNI_XY, _OMNI_XYZ, _LIQUID, _PRESCRIBED = (
+    1,
+    2,
+    3,
+    5,
+    6,
+)  # StC_DOF_MODE of version 5
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class StructuralControl:
-    """A mass on a part of the turbine that moves against springs and dampers.
+    """A mass on a part of the turbine that moves against springs and dampers, or a load.
 
     Attributes
     ----------
@@ -41,6 +48,8 @@ class StructuralControl:
         Directions in which a mass is free; none for a fixed mass.
     free_mass, stiffness, damping : (k,) array
         Mass [kg], spring [N/m] and damper [N s/m] along each axis.
+    load, follows : (6,) array, bool
+        A prescribed force and moment [N, N m], and whether they turn with the part.
     """
 
     name: str
@@ -53,6 +62,8 @@ class StructuralControl:
     free_mass: np.ndarray
     stiffness: np.ndarray
     damping: np.ndarray
+    load: np.ndarray
+    follows: bool
 
     def __post_init__(self) -> None:
         freeze(
@@ -214,7 +225,7 @@ def _existing(deck: InputFile, name: str, text: str) -> Path:
 
 
 def read_structural_control(path: str | Path, part: str = "platform") -> StructuralControl | None:
-    """Return the mass of a structural-control file.
+    """Return the mass or the steady load of a structural-control file.
 
     Parameters
     ----------
@@ -224,7 +235,7 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     Returns
     -------
     StructuralControl or None
-        None when the file has no mass (it is switched off or prescribes a force).
+        None when it is switched off, or a library commands its force.
 
     Raises
     ------
@@ -241,6 +252,7 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     # `free_mass` is the mass that can move along x, y and z.
     mode = dof_mode(deck)
     axes = [k for k, c in enumerate("XYZ") if deck.flag(f"{prefix}_{c}_DOF", False)]
+    load, follows = np.zeros(6), False
     if mode == _INDEPENDENT:
         free_mass = [value(f"{c}_M") for c in "XYZ"]
         total_mass = sum(free_mass)
@@ -252,6 +264,13 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
         axes = []
         total_mass = _liquid_mass(deck)
         free_mass = [0.0] * 3
+    elif mode == _PRESCRIBED:
+        total_mass = 0.0
+        free_mass = [0.0] * 3
+        load = prescribed_loads(deck.file("PrescribedForcesFile")).mean(axis=0)
+        name = "PrescribedForcesCoord"
+        name += "Sys" if deck.has(f"{name}Sys") else ""  # both spellings are in use
+        follows = deck.integer(name) == 2
     else:
         return None
     axes = [k for k in axes if free_mass[k] > 0]
@@ -266,7 +285,23 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
         free_mass=np.array([free_mass[k] for k in axes]),
         stiffness=np.array([value(f"{'XYZ'[k]}_K") for k in axes]),
         damping=np.array([value(f"{'XYZ'[k]}_C") for k in axes]),
+        load=load,
+        follows=follows,
     )
+
+
+def prescribed_loads(path: Path) -> np.ndarray:
+    """Return samples (instants, 6) of the second half of a series of loads; raise FormatError.
+
+    The analysis is stationary, so a ramp or a pulse at the start does not count.
+    """
+    lines = [re.split("[#!%]", line)[0] for line in read_lines(path)]
+    table, _ = number_table(path, lines, 1, [7], "time, three forces and three moments")
+    if not len(table):
+        raise FormatError(path, expected="rows of time, forces and moments", found="none")
+    time, *loads = table.T
+    instants = np.linspace((time[0] + time[-1]) / 2, time[-1], 2 * len(time))
+    return np.column_stack([np.interp(instants, time, load) for load in loads])
 
 
 def dof_mode(deck: InputFile) -> int:

@@ -374,7 +374,7 @@ def test_further_masses_are_added_with_their_copies(tmp_path):
 @pytest.mark.extended
 def test_the_drawing_of_a_union_encloses_its_volume():
     path = template_folder("hulls") / "members.toml"
-    a, b, c, d = np.moveaxis(named_panels(path, tower_base=15.0), 1, 0)
+    a, b, c, d = np.moveaxis(named_panels(path, read_turbine("nrel5mw").structure), 1, 0)
     volume = np.sum(a * (np.cross(b, c) + np.cross(c, d))) / 6
     columns = 3 * np.pi * 8**2 * 35
     between = 46 * np.sqrt(3) - 16  # the length of pontoons and beams between the walls

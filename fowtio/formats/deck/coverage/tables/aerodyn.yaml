@@ -101,7 +101,7 @@ rows:
   neutral: false
   minor: true
   part: elements
-  text: The pitching moments of the blade sections are missing from the loads on hub and tower.
+  text: The pitching moments of the blade sections are missing. They change loads by up to 2 %.
 - not_modelled: InCol_Cm
   of: UseBlCm
 - not_modelled: AFTabMod
@@ -137,7 +137,14 @@ rows:
     downwind rotor.
 - used: TwrPotent TwrShadow
   part: elements
-- not_modelled: NacelleDrag TFinAero
+- not_modelled: NacelleDrag
+  neutral: false
+  part: matrices in operation
+  minor: true
+  also: true
+  text: The drag of the nacelle is missing, which is small beside the thrust.
+- used: NacelleDrag
+- not_modelled: TFinAero
   neutral: false
   text: The aerodynamic load on this part is missing, which matters most for a parked turbine.
 - not_modelled: Buoyancy
@@ -148,7 +155,7 @@ rows:
   of: TwrShadow
 - not_modelled: TwrCb TwrCp TwrCa VolHub HubCenBx VolNac NacCenB
   of: Buoyancy MHK
-- not_modelled: NacArea NacCd NacDragAC
-  of: NacelleDrag
+- used: NacArea NacCd NacDragAC
+  when: NacelleDrag
 - not_modelled: TFinFile
   of: TFinAero

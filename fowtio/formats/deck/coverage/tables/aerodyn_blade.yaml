@@ -10,6 +10,6 @@ rows:
 - not_modelled: BlSwpAC
   neutral: 0
   minor: abs(x) < 0.05 * TipRad
-  text: The blade is not swept, which changes the inflow and the lever arms of the outer sections.
+  text: The blade is not swept. A sweep of 1 % of the radius changes loads by up to 2 %.
 - not_modelled: t_c BlCb BlCenB{n,t} BlCp{n,t} BlCa{n,t,m}
   of: Buoyancy MHK

@@ -88,7 +88,7 @@ rows:
   when: not x and RotSpeed
   also: true
   part: closed loop
-  text: The rotor speed follows the controller and is not fixed.
+  text: The study frees the generator or names a controller, so the rotor speed is not fixed.
 - {used: GenDOF, part: condition}
 - not_modelled: Furling
   neutral: false

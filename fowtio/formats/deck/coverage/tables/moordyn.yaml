@@ -26,11 +26,6 @@ rows:
   of: Cl
 
 # Points and lines
-- not_modelled: Mass Volume FX FY FZ
-  table: points
-  when: on_floater
-  neutral: 0
-  text: The weight, buoyancy and force of a fairlead are missing. Include them in the platform.
 - {used: ID Attachment X Y Z Mass Volume FX FY FZ, table: points}
 - not_modelled: CdA Ca
   table: points
@@ -67,11 +62,16 @@ rows:
 - used: ID Attachment X0 Y0 Z0 r0 p0 y0
   table: bodies
   text: Pinned bodies are refused.
-- not_modelled: Mass I Volume CdA
+- not_modelled: CdA Ca
   table: bodies
   when: on_floater
   neutral: [0, 0|0|0]
-  text: The loads on the body itself are missing. Include them in the platform.
+  text: The drag and added mass of the body are missing from the loads on the platform.
+- not_modelled: Mass
+  table: bodies
+  when: on_floater and x > 0.01 * PtfmMass
+  text: fowtio includes the inertia of the body. OpenFAST 5.0 applies only its weight.
+- {used: Mass CG I Volume, table: bodies, when: on_floater, text: The body is fully submerged.}
 - not_modelled: CdA Ca
   table: bodies
   when: is_free and '|' in str(x)

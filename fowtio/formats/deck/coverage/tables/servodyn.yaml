@@ -130,7 +130,7 @@ rows:
 - not_modelled: NumBStC
   neutral: 0
   part: always
-  text: The mass is fixed to the blade, so its damping is missing.
+  text: The mass is fixed to the blade, so its damping and any prescribed force are missing.
 - {used: NumNStC NumTStC NumSStC CompNTMD CompTTMD, part: always}
 - {used: BStCfiles, when: NumBStC, part: always, opens: structural_control}
 - {used: NStCfiles, when: NumNStC, part: always, opens: structural_control}

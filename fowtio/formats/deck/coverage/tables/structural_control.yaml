@@ -10,18 +10,18 @@ rows:
   when: x == (5 if given.StC_Omni_M else 3)
   text: The liquid of the column damper is a fixed mass, so its damping is missing.
 - not_modelled: StC_DOF_MODE TMD_DOF_MODE
-  when: x > 3
-  text: The prescribed or commanded force is missing.
+  when: x > (6 if given.StC_Omni_M else 4)
+  text: The commanded force is missing.
 - used: StC_DOF_MODE TMD_DOF_MODE
 - used: StC_{X,Y,Z}_DOF TMD_{X,Y}_DOF
   when: 1 in (StC_DOF_MODE, TMD_DOF_MODE)
 - not_modelled: StC_P_{X,Y} TMD_P_{X,Y}
   when: (NumTStC or CompTTMD) and StC_DOF_MODE + TMD_DOF_MODE
   neutral: 0
-  text: The mass of a tower damper lies on the tower axis, so the moment of its weight is missing.
-    Dampers on other parts have their exact position.
+  minor: abs(x) < 0.2 * TowerHt
+  text: The inertia of a tower damper is taken on the tower axis. Its weight has the exact lever.
 - used: StC_P_{X,Y,Z} TMD_P_{X,Y,Z}
-  when: 0 < StC_DOF_MODE + TMD_DOF_MODE <= (5 if given.StC_Omni_M else 3)
+  when: 0 < StC_DOF_MODE + TMD_DOF_MODE <= (6 if given.StC_Omni_M else 4)
 - not_modelled: StC_X_M TMD_X_M
   when: 1 in (StC_DOF_MODE, TMD_DOF_MODE) and not (StC_X_DOF or TMD_X_DOF)
   <<: &locked
@@ -75,6 +75,8 @@ rows:
 - not_modelled: headLossCoeff_{X,Y}
   when: StC_DOF_MODE == (5 if given.StC_Omni_M else 3)
   of: StC_DOF_MODE
-- not_modelled: PrescribedForces{Coord,CoordSys,File}
+- not_modelled: PrescribedForcesFile
+  when: StC_DOF_MODE == (6 if given.StC_Omni_M else 4) and varies
+  text: The load is the mean of the second half of this series. Its variation is missing.
+- used: PrescribedForces{Coord,CoordSys,File}
   when: StC_DOF_MODE == (6 if given.StC_Omni_M else 4)
-  of: StC_DOF_MODE

@@ -1,0 +1,146 @@
+"""Added forces that act on the tower, and so pass through its sections.
+
+A force acts on the tower if it loads a tower mode. Its six platform components are then the whole
+load, and the line of action of their horizontal part gives its height.
+
+Theory: docs/how-to/extending.md#forces-on-the-tower
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import calm
+from model.dynamics.force import ConstantMatrices, Force, ForceChannels, LinearTerms
+from model.dynamics.solve import linear_terms
+from model.reuse import cached_property
+from model.system.assemble import MeanPosition, System
+from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
+from model.turbine.structure.matrices import tower_motion
+from model.turbine.structure.tower import TOWER_MODES
+
+if TYPE_CHECKING:
+    from model.system.response import Response
+
+_AT_TOP = 0.01  # of the tower's length; a force this close to the top acts on the nacelle
+_FREQUENCIES = np.array([0.5, 1.0])  # rad/s, at which terms that depend on frequency are sampled
+
+
+def tower_forces(system: System, mean: MeanPosition) -> Iterator[TowerForce]:
+    """Yield the user's forces that act on the tower."""
+    for force in system.forces_on_tower:
+        yield TowerForce(force, system, reindex(mean.offset, system.dofs, force.dofs))
+
+
+@dataclass(frozen=True, eq=False)
+class TowerForce:
+    """A force on the tower, about the mean `position` of its degrees of freedom."""
+
+    force: Force
+    system: System
+    position: NDArray
+
+    @cached_property
+    def _terms(self) -> LinearTerms:
+        waves = calm(_FREQUENCIES, [0.0])
+        return linear_terms([self.force], self.force.dofs, self.position, waves)
+
+    @cached_property
+    def constant(self) -> ConstantMatrices:
+        """The part that does not depend on the load case."""
+        load, _ = self.force.static(self.position[None])
+        return ConstantMatrices(
+            self.force.name,
+            self.force.dofs,
+            mass=self._terms.mass,
+            damping=self._terms.damping,
+            stiffness=self._terms.stiffness,
+            force=np.reshape(load, -1),
+            point=self.position,
+        )
+
+    @cached_property
+    def _samples(self) -> NDArray:
+        """Loads (samples, `RIGID_ROTOR_DOFS`) that the force exerts, scaled to a similar size."""
+        terms = [term.mT for term in vars(self._terms).values() if np.ndim(term) > 1]
+        rows = [self.constant.force, self._terms.mean_force, *terms]
+        size = len(self.force.dofs)
+        loads = np.vstack([np.reshape(row, (-1, size)) for row in rows if row is not None])
+        loads = reindex(np.vstack([loads.real, loads.imag]), self.force.dofs, RIGID_ROTOR_DOFS)
+        scale = np.linalg.norm(loads, axis=1)
+        return loads[scale > 0] / scale[scale > 0, None]
+
+    @cached_property
+    def height(self) -> float:
+        """The height [m] up to which it loads the tower; minus infinity if it loads no mode."""
+        tower = self.system.linear_turbine.structure.tower
+        f_x, f_y, f_z, m_x, m_y, _, *modal = self._samples.T
+        if self._samples.size and not np.any(modal):
+            return -np.inf
+        if not (horizontal := f_x @ f_x + f_y @ f_y):
+            return tower.top_height
+        # The moments are taken about the tower's axis, and fitted by least squares.
+        x, y = self.system.turbine.frame.position[:2]
+        height = ((m_y + x * f_z) @ f_x - (m_x - y * f_z) @ f_y) / horizontal
+        is_at_top = height > tower.top_height - _AT_TOP * tower.length
+        return tower.top_height if is_at_top else max(height, tower.base_height)
+
+    @property
+    def mismatch(self) -> float:
+        """The relative error with which one load at the `height` gives the modal forces."""
+        if not (self._samples.size and np.isfinite(self.height)):
+            return 0.0
+        frame = self.system.turbine.frame
+        tower = self.system.linear_turbine.structure.tower
+        point = np.append(frame.position[:2], self.height)
+        motion = tower_motion(tower, frame, RIGID_ROTOR_DOFS, point)
+        rigid, bending = np.split(motion, [len(PLATFORM_DOFS)], axis=1)
+        on_platform, modal = np.split(self._samples, [len(PLATFORM_DOFS)], axis=1)
+        expected = on_platform @ np.linalg.solve(rigid, bending)
+        expected *= np.isin(TOWER_MODES, self.force.dofs)
+        size = max(np.linalg.norm(modal), np.linalg.norm(expected))
+        return float(np.linalg.norm(modal - expected) / size)
+
+    def in_response(self, response: Response) -> ForceChannels:
+        """Return what the force adds to the turbine's channels beside its `constant` part."""
+        channels = self.system.linear_turbine.channels
+        dofs = self.force.dofs
+        weights = reindex(channels.transfer * channels.below(self.height), PLATFORM_DOFS, dofs)
+        solved = (response.terms or {}).get(self.force.name, self._constant_terms)
+        grid = response.excitation.omega
+
+        def dynamic(rows: NDArray, omega: NDArray) -> NDArray:
+            at = grid.searchsorted(omega)
+            per_motion = self._constant_terms.impedance(grid, at) - solved.impedance(grid, at)
+            columns = [per_motion]
+            if solved.excitation is not None:
+                shape = (*solved.excitation.shape[:-3], len(grid), *solved.excitation.shape[-2:])
+                columns.append(np.broadcast_to(solved.excitation, shape)[..., at, :, :])
+            cases = np.broadcast_shapes(*(part.shape[:-1] for part in columns))
+            sides = [np.broadcast_to(part, (*cases, part.shape[-1])) for part in columns]
+            return np.moveaxis(weights[rows] @ np.concatenate(sides, axis=-1), -3, -1)
+
+        mean_force = np.zeros(len(dofs)) if solved.mean_force is None else solved.mean_force
+        return ForceChannels(
+            channels.names,
+            dofs,
+            mean=mean_force @ weights.T,
+            position=0 * weights,
+            nonlinearity=np.ones(len(weights)),
+            dynamic=dynamic,
+            added=True,
+        )
+
+    @property
+    def _constant_terms(self) -> LinearTerms:
+        constant = self.constant
+        return LinearTerms(
+            mass=constant.mass, damping=constant.damping, stiffness=constant.stiffness
+        )

@@ -1,0 +1,58 @@
+"""A rotor whose speed is prescribed, so that no controller can change it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from model.turbine.aero.performance import RotorDerivatives, RotorPerformance
+from model.turbine.control.controller import PitchControl
+from model.turbine.control.schedule import RotorSchedule
+
+
+@dataclass(frozen=True, kw_only=True)
+class FixedSpeed(RotorSchedule):
+    """The schedule of one rotor speed and one blade pitch, apart from any peak shaving.
+
+    Attributes
+    ----------
+    minimum_wind, minimum_pitch : tuple of float
+        Smallest blade pitch [rad] over the wind speed [m/s]; both are empty without peak shaving.
+    """
+
+    minimum_wind: tuple[float, ...] = ()
+    minimum_pitch: tuple[float, ...] = ()
+
+    @classmethod
+    def at_pitch(cls, speed: float, pitch: float) -> FixedSpeed:
+        """Return a rotor with a speed [rad/s] and a blade pitch [rad]."""
+        return cls(rated_power=np.inf, rated_speed=speed, minimum_speed=speed, fine_pitch=pitch)
+
+    @classmethod
+    def under_control(
+        cls, speed: float, control: PitchControl, initial_pitch: float, time: float
+    ) -> FixedSpeed:
+        """Return the rotor after its pitch control has acted for a `time` [s].
+
+        The speed error is constant, so the integrator moves the pitch steadily to a limit. Only
+        at the reference speed do the blades keep their `initial_pitch` [rad].
+        """
+        proportional, integral = (
+            np.interp(initial_pitch, control.schedule, gains)
+            for gains in (control.proportional, control.integral)
+        )
+        pitch = initial_pitch + (proportional + integral * time) * (control.speed - speed)
+        return replace(
+            cls.at_pitch(speed, float(np.clip(pitch, control.fine, control.highest))),
+            minimum_wind=tuple(control.minimum_wind.tolist()),
+            minimum_pitch=tuple(control.minimum_pitch.tolist()),
+        )
+
+    def point(self, rotor: RotorPerformance, wind_speed: float) -> RotorDerivatives:
+        """Return the operating point at a wind speed [m/s]; raise ValueError outside the table."""
+        assert self.fine_pitch is not None
+        pitch = self.fine_pitch
+        if self.minimum_wind:
+            pitch = max(pitch, float(np.interp(wind_speed, self.minimum_wind, self.minimum_pitch)))
+        return RotorSchedule.point(replace(self, fine_pitch=pitch), rotor, wind_speed)

@@ -1,0 +1,158 @@
+"""Loads on tower, nacelle and fairleads equal those of another description, or a closed form."""
+
+import re
+import shutil
+from dataclasses import dataclass, replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.forces import ConstantMatrices, Force, LinearisedForce, LinearTerms
+from model.dynamics.rigid_body import RigidBody, joined
+from model.turbine.aero.nacelle import NacelleDrag
+from model.turbine.control.fixed_speed import FixedSpeed
+from model.turbine.structure.dampers import Damper, damper_contributions
+from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
+from model.turbine.structure.matrices import tower_motion
+from tests.support.openfast_samples import set_value
+
+SEA = fowtio.SeaState(significant_height=3.0, peak_period=8.0)
+CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)
+LOADS = ["TwrBsFxt", "TwrBsMyt", "YawBrMyp"]
+
+
+@pytest.fixture
+def deck(oc4_folder, tmp_path):
+    return shutil.copytree(oc4_folder / "input", tmp_path / "deck")
+
+
+@pytest.fixture(scope="module")
+def model(oc4_folder):
+    return fowtio.build(oc4_folder / "input" / "oc4.fst")
+
+
+def loads(model, names=LOADS, case=CALM, **changes):
+    results = fowtio.analyse(replace(model, **changes), [case])
+    assert "user_force" not in {alert.code for alert in results.alerts}
+    return results[0].to_pandas().loc[names, ["mean", "std"]].to_numpy()
+
+
+def along_x(model, height):
+    """The motion of a point of the tower along x, per unit of the `RIGID_ROTOR_DOFS`."""
+    frame = model.structure.frame(0.0)
+    return tower_motion(model.tower, frame, RIGID_ROTOR_DOFS, np.array([0.0, 0.0, height]))[0]
+
+
+@pytest.mark.parametrize("height", [50.0, 87.6])
+def test_a_pull_on_the_tower_loads_the_sections_below_it(model, height):
+    held = replace(model, dofs=("surge",))
+    pull = ConstantMatrices("pull", RIGID_ROTOR_DOFS, force=2e5 * along_x(model, height))
+    added = (loads(held, forces=(pull,)) - loads(held))[:, 0]
+    assert added == pytest.approx([2e5, 2e5 * (height - 10.0), 0.0], abs=1.0)
+
+
+@pytest.mark.extended
+def test_a_tuned_mass_of_the_user_gives_the_loads_of_a_damper(model):
+    damper = Damper(
+        name="tuned",
+        part="tower",
+        position=[0.0, 0.0, 50.0],
+        axis=[[1.0, 0.0, 0.0]],
+        free_mass=[1e5],
+        stiffness=[6e4],
+        damping=[3e4],
+    )
+    ((terms, _),) = damper_contributions([damper], model.structure)
+    force = replace(terms, dofs=(*RIGID_ROTOR_DOFS, "mass.surge"))
+    expected = loads(model, dampers=(damper,))
+    assert expected[0, 1] != pytest.approx(loads(model)[0, 1], rel=0.05)
+    assert loads(model, forces=(force,)) == pytest.approx(expected, rel=1e-4)
+
+
+@dataclass(frozen=True)
+class Dashpot(Force):
+    matrix: np.ndarray
+    name, dofs = "dashpot", RIGID_ROTOR_DOFS
+
+    def linearise(self, position, excitation):
+        return LinearTerms(dynamic_stiffness=1j * excitation.omega[:, None, None] * self.matrix)
+
+
+@dataclass(frozen=True)
+class IteratedDashpot(Force, LinearisedForce):
+    matrix: np.ndarray
+    name, dofs = "dashpot", RIGID_ROTOR_DOFS
+
+    def update(self, motion, coefficients):
+        return np.ones((1, 1, 1))
+
+    def terms(self, coefficients):
+        return LinearTerms(damping=coefficients * self.matrix)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("kind", [Dashpot, IteratedDashpot])
+def test_each_kind_of_force_reaches_the_tower_loads(model, kind):
+    row = along_x(model, 87.6)
+    matrix = 3e5 * np.outer(row, row)
+    expected = loads(model, forces=(ConstantMatrices("dashpot", RIGID_ROTOR_DOFS, damping=matrix),))
+    assert loads(model, forces=(kind(matrix),)) == pytest.approx(expected, rel=1e-3)
+
+
+@pytest.mark.extended
+def test_a_force_that_is_no_load_at_one_point_is_reported(model):
+    guy = ConstantMatrices("guy", ("tower_fa1",), stiffness=[[1e5]])
+    results = fowtio.analyse(replace(model, forces=(guy,)), [CALM])
+    assert "user_force" in {alert.code for alert in results.alerts}
+
+
+@pytest.mark.extended
+def test_a_mass_at_a_fairlead_is_a_mass_of_the_platform(deck):
+    plain = fowtio.build(deck / "moordyn.fst")
+    text = (deck / "MoorDyn.dat").read_text()
+    text = re.sub(r"(?m)^(5 +Coupled +\S+ +\S+ +\S+ +)0", r"\g<1>2e5", text)
+    (deck / "MoorDyn.dat").write_text(text)
+    mass = RigidBody(mass=2e5, centre=[-40.868, 0.0, -14.0], inertia=np.zeros((3, 3)))
+    names = ["PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"]
+    expected = loads(plain, names, platform=joined([plain.platform, mass]))
+    assert loads(fowtio.build(deck / "moordyn.fst"), names) == pytest.approx(expected, rel=2e-3)
+
+
+def test_the_drag_of_the_nacelle_is_that_of_aerodyn():
+    """NcFdx and NcFdy of OpenFAST 5.0.0 in 10 m/s from 30 degrees."""
+    nacelle = NacelleDrag(area=[60.0, 0.7 * 130, 0.4 * 200], centre=np.zeros(3))
+    angle = np.radians([30.0])
+    wind = 10 * np.column_stack([np.cos(angle), np.sin(angle), 0 * angle])
+    expected = np.array([[5169.75, 2984.76]])
+    assert nacelle.force(wind, 1.225)[:, :2] == pytest.approx(expected, rel=1e-5)
+
+
+def test_the_linearised_drag_of_the_nacelle_fits_random_gusts():
+    random = np.random.default_rng(3)
+    nacelle = NacelleDrag(area=[60.0, 130.0, 90.0], centre=np.zeros(3))
+    mean, factor = np.array([30.0, 3.0, -1.0]), 2 * random.normal(size=(3, 3))
+    gusts = random.normal(size=(100_000, 3)) @ factor.T
+    force = nacelle.force(mean + np.vstack([gusts, -gusts]), 1.225)
+    slopes, *_ = np.linalg.lstsq(np.vstack([gusts, -gusts]), force)
+    expected_mean, expected_slopes = nacelle.linearised(mean, factor @ factor.T, 1.225)
+    assert force.mean(axis=0) == pytest.approx(expected_mean, abs=0.003 * expected_mean[0])
+    assert slopes == pytest.approx(expected_slopes.T, abs=0.02 * expected_slopes[0, 0])
+
+
+@pytest.mark.parametrize(("rpm", "pitch"), [(9.0, 0.0), (12.1, 8.0), (14.0, 90.0)])
+def test_a_controller_moves_the_pitch_of_a_fixed_speed_to_a_limit(oc4_folder, rpm, pitch):
+    control = fowtio.read(oc4_folder / "input" / "DISCON.IN").controller.pitch
+    rotor = FixedSpeed.under_control(rpm * np.pi / 30, control, np.radians(8.0), time=600.0)
+    assert np.degrees(rotor.fine_pitch) == pytest.approx(pitch, abs=0.1)
+
+
+@pytest.mark.extended
+def test_a_controller_does_not_free_a_fixed_speed(deck):
+    """validation/differential compares its loads with OpenFAST."""
+    for name, value in {"GenDOF": "False", "RotSpeed": "7"}.items():
+        set_value(deck / "ElastoDyn_Operation.dat", name, value)
+    case = replace(CALM, wind_speed=8.0)
+    (result,) = fowtio.analyse(fowtio.build(deck / "operating.fst"), [case]).case_results
+    assert result.point.controlled is None
+    assert result.point.turbine.rotor_speed == pytest.approx(7 * np.pi / 30)
