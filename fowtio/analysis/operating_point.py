@@ -384,7 +384,8 @@ def _in_load_case(case: LoadCase) -> Iterator[None]:
     except OperatingPointError as error:
         remedy = (
             "Below cut-in and above cut-out, set Turbine to parked in table LOAD CASES"
-            " (parked=fowtio.Parked() in Python)."
+            " (parked=fowtio.Parked() in Python). A constant generator torque (VS_RtTq) also stops"
+            " the rotor in too little wind."
         )
         raise ModelError(f"{case_label(case)}: {error}. {remedy}") from None
 

@@ -181,3 +181,39 @@ def test_buoyancy_and_weight_balance_about_any_origin():
     load, stiffness = map(np.add, *(part.static(np.r_[0, 0, 0, angles]) for part in parts))
     assert load == pytest.approx(0.0, abs=1.0)
     assert stiffness == pytest.approx(0.0, abs=1.0)
+
+
+@pytest.mark.slow
+def test_a_chain_gives_the_same_loads_by_either_diameter(deck):
+    """The same mass less the same buoyancy, with the diameter of its volume in the second file."""
+
+    def found():
+        study = replace(fowtio.load(deck / "oc4.fst"), cases=(STORM,))
+        options = replace(study.options, line_dynamics="dynamic")
+        model = fowtio.build(replace(study, options=options))
+        std = fowtio.analyse(model)[0].statistics["T[2]"].std
+        return std, fowtio.fatigue_study(model).criteria["Line tension"].value
+
+    nominal = found()
+    volumetric = np.sqrt(4 / np.pi * 113.35 / 7850)
+    mass = 113.35 + 1025 * np.pi / 4 * (volumetric**2 - 0.0766**2)
+    path = deck / "MAP.dat"
+    text, count = re.subn(
+        r"0\.0766( +)113\.35", rf"{volumetric:.4f}\g<1>{mass:.2f}", path.read_text()
+    )
+    assert count == 1
+    path.write_text(text)
+    assert found() == pytest.approx(nominal, rel=0.03)
+
+
+@pytest.mark.slow
+def test_a_hand_over_keeps_the_current_of_its_load_case(deck, tmp_path, cli):
+    (tmp_path / "a.fowt").write_text(
+        '--- FOWTIO STUDY FILE\nTide\n"deck/oc4.fst" Deck\n'
+        "Name Hs Tp Safety Current NearCurrent NearDir NearDepth UniformCurrent UniformDir\n"
+        "tide 4  10 1.35   0.1     0.5         30      15        0.6            -90\nEND\n"
+    )
+    cli("loads", tmp_path / "a.fowt", "--no-figures", "-o", tmp_path / "out")
+    (original,) = fowtio.load(tmp_path / "a.fowt").cases
+    copy, *_ = fowtio.load(tmp_path / "out" / "handover.fowt").cases
+    assert vars(copy.current) == pytest.approx(vars(original.current))

@@ -3,7 +3,7 @@
 The drag acts along the relative wind v, and each face of a box counts with its projected area:
 F = ½ ρ (Σ Cd_i A_i |v_i|) v, in the axes of the nacelle.
 
-Source: AeroDyn's NacelleDrag. The law was identified from its outputs NcFdx to NcMdz.
+This is AeroDyn's NacelleDrag, as identified from its outputs NcFdx to NcMdz.
 """
 
 from __future__ import annotations

@@ -245,10 +245,12 @@ def test_depth_of_the_deck(tmp_path):
     assert mooring(tmp_path, V1, depth=190.0).depth == 200  # the file's own
 
 
-def test_mass_at_a_fairlead_is_noted(tmp_path):
+def test_mass_at_a_fairlead_is_read(tmp_path):
     path = tmp_path / "md.dat"
     path.write_text(V1.replace("40.0    0    -14       0", "40.0    0    -14       5"))
-    assert omitted(path)["Mass"].line == 16
+    assert "Mass" not in omitted(path)
+    system = mooring(tmp_path, path.read_text())
+    assert system.point_mass[system.points["vessel"]].sum() == 5
 
 
 @pytest.mark.parametrize("dress", ["crlf", "tabs", "latin-1"])
