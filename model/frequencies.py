@@ -28,6 +28,7 @@ _FEW = 50  # fewer frequencies, such as those of the modes, do not displace a gr
 _SMOOTH = 4.0  # largest ratio of four steps that change smoothly
 _BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a damping ratio of 1/12
 _MINIMUM_DAMPING = 1e-10  # keeps the frequencies distinct
+_MOST_GROWTH = 6  # factor by which peaks may increase the number of frequencies
 _BAND_POINTS = 8  # minimum number of frequencies between two edges
 _NARROWEST = 0.05  # smallest half-width, in steps, that three values of a spectrum can indicate
 _SUBSTEPS, _REACH = 32, 16  # resampling kernel: values per step, and steps to each side
@@ -40,6 +41,7 @@ def frequency_grid(
     natural: ArrayLike = (),
     damping: ArrayLike = (),
     *,
+    peaks: Sequence[Peak] = (),
     edges: Sequence[float] = (),
     uniform_below: float = 0.0,
 ) -> np.ndarray:
@@ -52,7 +54,9 @@ def frequency_grid(
     count : int
         Number of frequencies.
     natural, damping : (peaks,) array
-        Frequencies [rad/s] and damping ratios of resonances and other peaks.
+        Frequencies [rad/s] and damping ratios of resonances.
+    peaks : sequence of Peak
+        Further peaks. They add frequencies to `count`, so that the grid is nowhere coarser.
     edges : sequence of float
         Frequencies at which a spectrum is discontinuous [rad/s]. The grid has both sides of each.
     uniform_below : float
@@ -71,6 +75,12 @@ def frequency_grid(
 
     # The grid is uniform in a variable u(ω), which is tabulated at `fine` frequencies.
     fine, u = _grid_variable(low, high, natural, damping, uniform_below)
+    if peaks:
+        step = u[-1] / count
+        natural = np.append(natural, [peak.frequency for peak in peaks])
+        damping = np.append(damping, [peak.damping for peak in peaks])
+        fine, u = _grid_variable(low, high, natural, damping, uniform_below)
+        count = min(round(u[-1] / step), _MOST_GROWTH * count)
 
     # The edges divide the range into bands. Each has a minimum of points and its share of the rest.
     band_ends = np.interp([low, *sorted({e for e in edges if low < e < high}), high], fine, u)

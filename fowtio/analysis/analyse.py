@@ -6,15 +6,14 @@
    approximation (`rotor_simulation`).
 3. Waves and wind give the excitation on a frequency grid (`excitation`, `frequencies`).
 4. The equations of motion are solved, while drag and moorings are linearised statistically.
-5. The spectra of the channels give their statistics.
+5. The grid gains frequencies until it resolves the spectra of the channels (`refinement`).
+6. These spectra give the statistics (`solved`).
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-
-import numpy as np
 
 from fowtio.analysis.batches import Batch, batches
 from fowtio.analysis.excitation import batch_excitation
@@ -29,12 +28,11 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult, Results
+from fowtio.analysis.solved import SolvedBatch
 from fowtio.progress import log
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
-from model.loads.resultants import with_projections
-from model.loads.statistics import Statistics, channel_spectra, statistics
 from model.system.assemble import System
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response, solve
@@ -96,49 +94,13 @@ def iter_results(
         solved += len(batch.cases)
 
 
-def solve_batch(batch: Batch) -> list[LoadCaseResult]:
-    """Solve load cases once on their frequency grid, and return their `batch_results`."""
-    return batch_results(batch, batch_response(batch))
-
-
-def batch_response(batch: Batch) -> Response:
-    """Return the motions due to waves and wind; see `point_response` for the errors."""
+def solve_batch(batch: Batch) -> SolvedBatch:
+    """Solve for the motions due to waves and wind; see `point_response` for the errors."""
     second_order = (batch.drift, batch.model.sum_forces)
     excitation = batch_excitation(batch.point, batch.cases, batch.omega, second_order)
     settings = batch.settings.with_resolved_lines(batch.resolved_lines)
-    return point_response(batch.model, batch.point, excitation, settings, batch.rotor)
-
-
-def batch_results(batch: Batch, response: Response) -> list[LoadCaseResult]:
-    """Return the spectra and statistics of the channels in the load cases of a response.
-
-    Load cases whose dynamic lines need more frequencies are left out; they must be solved again.
-    """
-    accurate = np.flatnonzero(~response.unresolved_lines)
-    if not len(accurate):
-        return []
-    if len(accurate) < len(batch.cases):
-        batch = replace(batch, cases=[batch.cases[k] for k in accurate.tolist()])
-        response = response.take(accurate)
-
-    outputs = batch.point.outputs
-    # The projections give resultants, such as the bending moment in its worst direction.
-    spectra = channel_spectra(with_projections(outputs), response)
-    all_statistics = point_statistics(batch.point, response, batch.settings, batch.rotor, spectra)
-    return [
-        LoadCaseResult(
-            model=batch.model,
-            case=case,
-            settings=batch.settings,
-            point=batch.point,
-            response=response.take(k),
-            all_statistics=all_statistics.take(k),
-            drift=batch.drift,
-            rotor=batch.rotor,
-            known_spectra=spectra[k, : len(outputs.names)],
-        )
-        for k, case in enumerate(batch.cases)
-    ]
+    response = point_response(batch.model, batch.point, excitation, settings, batch.rotor)
+    return SolvedBatch(batch, response)
 
 
 def point_response(
@@ -157,33 +119,6 @@ def point_response(
     """
     system = with_rotor(model, point, rotor)
     return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)
-
-
-def point_statistics(
-    point: OperatingPoint,
-    response: Response,
-    settings: Settings,
-    rotor: RotorSimulation | None,
-    spectra: np.ndarray | None = None,
-) -> Statistics:
-    """Return the statistics of all channels and resultants, within the controller's limits.
-
-    A resultant is a horizontal vector, such as the tower-base moment; its projections are its
-    components in several directions. `spectra` are the PSDs of the channels and their projections,
-    if they are already computed.
-    """
-    unlimited = statistics(
-        point.outputs,
-        response,
-        settings.duration,
-        rotor=rotor,
-        static_gains=point.static_gains if rotor else None,
-        rotating=point.rotating(response),
-        rainflow=settings.rainflow,
-        spectra=spectra,
-    )
-    lower, upper = point.limits(unlimited.names)
-    return unlimited.limited(lower, upper)
 
 
 def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | None) -> System:

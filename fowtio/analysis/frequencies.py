@@ -22,6 +22,7 @@ from model.mooring.channels import is_tension
 
 MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
+_ALSO_REFINED = 0.1  # of that; such peaks join a refinement, or they would often cause the next
 _TENSION_TOLERANCE = 0.02  # of the largest variance of a tension; the lines are no more accurate
 ALERT_TOLERANCE = 0.03  # of a variance, or 1.5 % of a standard deviation
 SAME_PEAK = 0.02  # relative difference of frequency: about half a step of the default grid
@@ -36,6 +37,8 @@ _MARGIN = 1.5  # highest frequency over that of the highest mode or rotor harmon
 # The initial grid assumes this minimum half-width of a resonance, over the frequency scale. It is
 # a damping ratio of 2 % in surge, whose frequency changes with the motion, and 0.05 % in the tower.
 _MINIMUM_WIDTH = 0.002
+_STEADY_SPEED = 0.02  # σ over the mean; a larger variation spreads a harmonic over several bands
+_HARMONIC_WIDTH = 0.001  # of its frequency; the weakest damping of a mooring line is about as large
 _NEGLIGIBLE = 1e-4  # standard deviation over the largest one of the same unit: zero by symmetry
 
 
@@ -108,11 +111,28 @@ def common_grid(
         low,
         high,
         settings.frequency_count,
-        [*natural, *(peak.frequency for peak in peaks)],
-        [*damping, *(peak.damping for peak in peaks)],
+        natural,
+        damping,
+        peaks=[*dict.fromkeys(h for point in points for h in _steady_harmonics(point)), *peaks],
         edges=sea_edges(seas),
         uniform_below=_UNIFORM_BELOW * scale,
     )
+
+
+def _steady_harmonics(point: OperatingPoint) -> list[Peak]:
+    """Return the lowest harmonics of a rotor whose speed hardly varies, as narrow peaks.
+
+    The response to a harmonic is a mean over its band of the grid. A wide band would also take in
+    any resonance that lies beside the harmonic, such as that of a mooring line.
+    """
+    turbine = point.system.linear_turbine
+    speed = abs(turbine.matrices.rotor_speed)
+    is_steady = np.std(turbine.speed_levels) < _STEADY_SPEED * speed
+    if turbine.idling or not (turbine.rotates and is_steady):
+        return []
+    blades = turbine.structure.rotor.blades
+    orders = np.intersect1d(turbine.periodic[0], [1, blades, 2 * blades])
+    return [Peak(0, order * speed, _HARMONIC_WIDTH, 0.0) for order in orders.tolist()]
 
 
 def is_excited(std: np.ndarray, units: Sequence[str]) -> np.ndarray:
@@ -142,7 +162,13 @@ def response_peaks(
     of_lines = is_tension(outputs.names) & dynamic_lines
     largest = (by_case[:, of_lines] @ integration_weights(omega)).max(axis=1, initial=0.0)
     scales = np.outer(largest * _TENSION_TOLERANCE / PEAK_TOLERANCE, of_lines)
-    return [
-        unresolved_peaks(omega, case_spectra, PEAK_TOLERANCE, scale)
+    found = (
+        unresolved_peaks(omega, case_spectra, _ALSO_REFINED * PEAK_TOLERANCE, scale)
         for case_spectra, scale in zip(by_case, scales, strict=True)
-    ]
+    )
+    return [peaks if needs_refinement(peaks) else [] for peaks in found]
+
+
+def needs_refinement(peaks: Sequence[Peak]) -> bool:
+    """Return whether the error of any peak exceeds the tolerance."""
+    return any(peak.error > PEAK_TOLERANCE for peak in peaks)

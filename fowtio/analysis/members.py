@@ -7,9 +7,9 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.analysis.analyse import point_statistics
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.solved import point_statistics
 from model.hull.stress import POINTS, stress_channels
 from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, join_outputs
 from model.loads.members import MemberLoads

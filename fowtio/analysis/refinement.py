@@ -1,13 +1,12 @@
-"""Repetition of the load cases whose first solution is not accurate enough.
+"""The refinement of the frequency grid, until it resolves the spectra of each load case.
 
 Each decision depends on one load case only, so a result does not depend on its batch.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from dataclasses import replace
-from itertools import chain
 
 import numpy as np
 
@@ -18,25 +17,23 @@ from fowtio.analysis.frequencies import (
     PEAK_TOLERANCE,
     SAME_PEAK,
     load_case_grid,
-    response_peaks,
+    needs_refinement,
 )
 from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.solved import SolvedBatch
 from fowtio.errors import ModelError
 from model.frequencies import Peak
 from model.system.response import Response
 
-Solver = Callable[[Batch], list[LoadCaseResult]]
+Solver = Callable[[Batch], SolvedBatch]
 
 
-def solve_accurately(
-    solve: Solver, batch: Batch, refinements: Sequence[list[Peak]] = ()
-) -> Iterator[LoadCaseResult]:
-    """Yield the results of a batch, solving again the load cases that are not accurate enough.
+def solve_accurately(solve: Solver, batch: Batch) -> Iterator[LoadCaseResult]:
+    """Yield the results of a batch. `solve` solves one once, on its frequency grid.
 
-    `solve` solves a batch once. A load case is repeated if its dynamic mooring lines need more
-    frequencies, or if its spectra have peaks that the grid does not resolve. The function calls
-    itself for this, with the peaks of each earlier solution in `refinements`.
+    A load case whose spectra have peaks that this grid does not resolve gets a finer one. Only its
+    last solution has statistics.
 
     Raises
     ------
@@ -44,7 +41,11 @@ def solve_accurately(
         A load case has no solution, or its iteration does not converge.
     """
     try:
-        results = solve(batch)
+        results = [
+            result
+            for solved in _with_resolved_lines(solve, batch)
+            for result in _converged_results(solve, solved, len(batch.cases) == 1)
+        ]
     except ValueError as error:
         if len(batch.cases) == 1:
             raise ModelError(f"{case_label(batch.cases[0])} has no solution: {error}") from None
@@ -52,74 +53,90 @@ def solve_accurately(
             yield from solve_accurately(solve, replace(batch, cases=[case]))
         return
 
-    # Load cases whose dynamic lines need more frequencies have no result, and are solved again.
-    solved_cases = {result.case for result in results}
-    if coarse_cases := [case for case in batch.cases if case not in solved_cases]:
-        resolved = replace(batch, cases=coarse_cases, resolved_lines=True)
-        yield from solve_accurately(solve, resolved, refinements)
-    if not results:
-        return
-
-    # Each of the other load cases gets a finer grid if its spectra have narrow peaks.
-    spectra = np.stack([result.fixed_frame_spectra for result in results])
-    is_dynamic = results[0].response.lines is not None
-    all_peaks = response_peaks(batch.point.outputs, batch.omega, spectra, dynamic_lines=is_dynamic)
-    for result, peaks in zip(results, all_peaks, strict=True):
-        alone = replace(batch, cases=[result.case])
-        unresolved = tuple(peak for peak in peaks if peak.error > ALERT_TOLERANCE)
-        if unresolved and len(batch.cases) > 1 and not batch.settings.frequencies:
-            # Start again with this load case alone, because refinement at an undamped resonance
-            # would amplify the rounding errors of the batch.
-            yield from solve_accurately(solve, alone)
-        elif refined := _on_finer_grid(solve, alone, [*refinements, peaks]):
-            yield _with_confirmed_peaks(refined, peaks, result.all_statistics.std)
-        elif unresolved:  # their alert also reports a failed iteration, with its cause
-            yield replace(result, unresolved_peaks=unresolved)
-        else:
+    for result in results:
+        if not result.unresolved_peaks:  # their alert also reports a failed iteration
             require_convergence(result.case, result.response)
-            yield result
+        yield result
 
 
-def _on_finer_grid(
-    solve: Solver, batch: Batch, refinements: Sequence[list[Peak]]
-) -> LoadCaseResult | None:
-    """Solve one load case again, on a grid that also resolves the peaks of its last solution.
+def _with_resolved_lines(solve: Solver, batch: Batch) -> Iterator[SolvedBatch]:
+    """Solve a batch, and again those load cases whose dynamic lines cannot be interpolated."""
+    solved = solve(batch)
+    is_coarse = solved.response.unresolved_lines
+    if not is_coarse.all():
+        yield solved.take(~is_coarse)
+    if is_coarse.any():
+        cases = [case for case, coarse in zip(batch.cases, is_coarse, strict=True) if coarse]
+        yield solve(replace(batch, cases=cases, resolved_lines=True))
 
-    `refinements` holds the peaks of each solution so far. The result is None if the last solution
-    has none, the user gave the grid, `MAX_REFINEMENTS` is exceeded, or the solution fails.
+
+def _converged_results(
+    solve: Solver, solved: SolvedBatch, is_alone: bool
+) -> Iterator[LoadCaseResult]:
+    """Yield the results of a solution, or of a finer one where its spectra need that."""
+    is_resolved = np.array([not peaks for peaks in solved.peaks])
+    if is_resolved.any():
+        yield from solved.take(is_resolved).results()
+    for k in np.flatnonzero(~is_resolved).tolist():
+        single, peaks = solved.take(np.arange(len(is_resolved)) == k), solved.peaks[k]
+        is_refinable = not solved.batch.settings.frequencies
+        if is_refinable and not is_alone and peaks[0].error > ALERT_TOLERANCE:
+            # Refinement at an undamped resonance would amplify the rounding errors of the batch.
+            single = solve(single.batch)
+            (peaks,) = single.peaks
+        if is_refinable:
+            single, peaks = _refined(solve, single, peaks)
+        (result,) = single.results()
+        unresolved = tuple(peak for peak in peaks if peak.error > ALERT_TOLERANCE)
+        yield replace(result, unresolved_peaks=unresolved)
+
+
+def _refined(
+    solve: Solver, solved: SolvedBatch, peaks: list[Peak]
+) -> tuple[SolvedBatch, list[Peak]]:
+    """Return one load case on a grid with further frequencies at its peaks, and those that remain.
+
+    Drag couples all frequencies, so each step iterates on the whole grid. The refinement ends
+    early if a finer grid has no solution.
     """
-    if not refinements[-1] or batch.settings.frequencies or len(refinements) > MAX_REFINEMENTS:
-        return None
-    peaks = list(chain(*refinements))
-    omega = load_case_grid(batch.point, batch.cases[0].seas, batch.settings, peaks)
-    try:
-        return next(solve_accurately(solve, replace(batch, omega=omega), refinements))
-    except ModelError:
-        return None
+    batch = solved.batch
+    (case,) = batch.cases
+    found: list[Peak] = []
+    for _ in range(MAX_REFINEMENTS):
+        if not peaks:
+            break
+        found += peaks
+        omega = load_case_grid(batch.point, case.seas, batch.settings, found)
+        try:
+            (finer,) = _with_resolved_lines(solve, replace(solved.batch, omega=omega))
+        except ValueError:
+            break
+        remaining = _confirmed_peaks(finer, solved, peaks)
+        if not remaining and not finer.response.converged.all():
+            break
+        solved, peaks = finer, remaining
+    return solved, peaks
 
 
-def _with_confirmed_peaks(
-    refined: LoadCaseResult, coarse_peaks: list[Peak], coarse_std: np.ndarray
-) -> LoadCaseResult:
-    """Return the result on a refined grid without its spurious unresolved peaks.
+def _confirmed_peaks(finer: SolvedBatch, coarser: SolvedBatch, known: list[Peak]) -> list[Peak]:
+    """Return the unresolved peaks of a finer solution, without the spurious ones.
 
     A peak is spurious if the coarser grid had no peak there and gave its channel the same variance.
     Three values between two cancellation frequencies of the wave excitation can resemble a narrow
     resonance. Unlike a resonance, they do so on one grid only.
     """
-    if refined.response.failure:
-        return refined
-    same_variance = np.isclose(
-        refined.all_statistics.std**2, coarse_std**2, rtol=PEAK_TOLERANCE, atol=0.0
-    )
-    coarse_frequencies = [peak.frequency for peak in coarse_peaks]
-    confirmed = tuple(
+    (peaks,) = finer.peaks
+    if finer.response.failure:
+        return peaks
+    (is_same,) = np.isclose(finer.variances, coarser.variances, rtol=PEAK_TOLERANCE, atol=0.0)
+    frequencies = [peak.frequency for peak in known]
+    remaining = [
         peak
-        for peak in refined.unresolved_peaks
-        if not same_variance[peak.channel]
-        or np.isclose(coarse_frequencies, peak.frequency, rtol=SAME_PEAK).any()
-    )
-    return replace(refined, unresolved_peaks=confirmed)
+        for peak in peaks
+        if not is_same[peak.channel]
+        or np.isclose(frequencies, peak.frequency, rtol=SAME_PEAK).any()
+    ]
+    return remaining if needs_refinement(remaining) else []
 
 
 def require_convergence(case: LoadCase, response: Response) -> None:

@@ -8,7 +8,7 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.analysis.analyse import batch_response, batch_results
+from fowtio.analysis.analyse import solve_batch
 from fowtio.analysis.batches import Batch
 from fowtio.analysis.excitation import case_excitation, wave_drift
 from fowtio.analysis.load_case import LoadCase, case_label
@@ -16,6 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings, design_points, variant_point
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.solved import SolvedBatch
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind
 from fowtio.errors import ModelError
 from model.dynamics.settings import Settings
@@ -46,10 +47,10 @@ def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
     return next(solve_accurately(_solve_with_borrowed_rotor, batch))
 
 
-def _solve_with_borrowed_rotor(batch: Batch) -> list[LoadCaseResult]:
-    response = batch_response(batch)
+def _solve_with_borrowed_rotor(batch: Batch) -> SolvedBatch:
+    response = solve_batch(batch).response
     rotor = batch.rotor and batch.rotor.on_floater(response.take(0))
-    return batch_results(replace(batch, rotor=rotor), response)
+    return SolvedBatch(replace(batch, rotor=rotor), response)
 
 
 def analyse_designs(

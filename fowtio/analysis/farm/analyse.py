@@ -8,7 +8,7 @@ from itertools import repeat, zip_longest
 
 import numpy as np
 
-from fowtio.analysis.analyse import point_statistics, with_rotor
+from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.excitation import batch_excitation, wave_drift
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, SAME_PEAK, common_grid, response_peaks
@@ -19,6 +19,7 @@ from fowtio.analysis.operating_point import OperatingPoint, check_headings, coup
 from fowtio.analysis.refinement import require_convergence
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import rotor_simulations
+from fowtio.analysis.solved import point_statistics
 from fowtio.errors import ModelError
 from fowtio.progress import log, prefixed
 from model.conventions import PLATFORM_DOFS

@@ -7,7 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import point_response, point_statistics, solve_cases
+from fowtio.analysis.analyse import point_response, solve_cases
+from fowtio.analysis.solved import point_statistics
 from fowtio.resources import case_folder
 from fowtio.results import tables
 from fowtio.study.building.operating_points import assemble_study
