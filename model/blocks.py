@@ -14,6 +14,7 @@ from scipy.linalg import block_diag, matrix_balance, schur
 
 from model.conventions import freeze
 from model.describe import brief_repr
+from model.frequencies import cached_by_grid
 from model.reuse import cached_property
 
 _CHUNK = 100_000  # complex states that are solved at a time; they fit the processor's cache
@@ -49,7 +50,11 @@ class Block:
 
     def __call__(self, omega: ArrayLike) -> NDArray:
         """Return the frequency response (k, p, m) at frequencies (k,) [rad/s]."""
-        return self.d + _triangular_response(*self._triangular, omega)
+        return self.d + self._response_of_states(np.atleast_1d(np.asarray(omega, dtype=float)))
+
+    @cached_by_grid  # the fits of an export ask for one grid many times
+    def _response_of_states(self, omega: NDArray) -> NDArray:
+        return _triangular_response(*self._triangular, omega)
 
     @cached_property
     def _triangular(self) -> tuple[NDArray, NDArray, NDArray]:

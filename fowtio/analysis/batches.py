@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -18,6 +18,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.rotor_simulation import rotor_simulations
 from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
+from model.frequencies import Peak
 from model.hydro.qtf import QTF
 from model.system.closed_loop import RotorSimulation
 
@@ -30,7 +31,8 @@ BATCH_FREQUENCIES = 6400
 class Batch:
     """Load cases that differ in their wave spectra only, on one frequency grid omega [rad/s].
 
-    With `resolved_lines`, dynamic mooring lines are solved at more frequencies.
+    With `resolved_lines`, dynamic mooring lines are solved at more frequencies. `peaks` are those
+    of earlier solutions, at which the grid has further frequencies.
     """
 
     model: Model
@@ -41,6 +43,13 @@ class Batch:
     drift: QTF | None
     rotor: RotorSimulation | None
     resolved_lines: bool = False
+    peaks: tuple[Peak, ...] = ()
+
+    def refined_at(self, peaks: Sequence[Peak]) -> Batch:
+        """Return the batch with further frequencies at some peaks."""
+        known = (*self.peaks, *peaks)
+        omega = load_case_grid(self.point, self.cases[0].seas, self.settings, known)
+        return replace(self, omega=omega, peaks=known)
 
 
 def batches(points: OperatingPoints) -> Iterator[Batch]:

@@ -16,7 +16,6 @@ from fowtio.analysis.frequencies import (
     MAX_REFINEMENTS,
     PEAK_TOLERANCE,
     SAME_PEAK,
-    load_case_grid,
     needs_refinement,
 )
 from fowtio.analysis.load_case import LoadCase, case_label
@@ -99,16 +98,11 @@ def _refined(
     Drag couples all frequencies, so each step iterates on the whole grid. The refinement ends
     early if a finer grid has no solution.
     """
-    batch = solved.batch
-    (case,) = batch.cases
-    found: list[Peak] = []
     for _ in range(MAX_REFINEMENTS):
         if not peaks:
             break
-        found += peaks
-        omega = load_case_grid(batch.point, case.seas, batch.settings, found)
         try:
-            (finer,) = _with_resolved_lines(solve, replace(solved.batch, omega=omega))
+            (finer,) = _with_resolved_lines(solve, solved.batch.refined_at(peaks))
         except ValueError:
             break
         remaining = _confirmed_peaks(finer, solved, peaks)

@@ -45,6 +45,8 @@ class LoadCaseResult:
         Of the channels, followed by the resultants.
     drift : QTF or None
         The difference-frequency QTF that was used.
+    refined_peaks, unresolved_peaks : tuple of Peak
+        The peaks at which the grid has further frequencies, and those that it still misses.
     rotor : RotorSimulation or None
         None without a closed-loop simulation.
     known_spectra : (c, n) array or None
@@ -58,6 +60,7 @@ class LoadCaseResult:
     response: Response
     all_statistics: Statistics
     drift: QTF | None = None
+    refined_peaks: tuple[Peak, ...] = ()
     unresolved_peaks: tuple[Peak, ...] = ()
     rotor: RotorSimulation | None = None
     known_spectra: np.ndarray | None = None

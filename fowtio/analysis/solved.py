@@ -75,6 +75,7 @@ class SolvedBatch:
                 all_statistics=every.take(k),
                 drift=batch.drift,
                 rotor=batch.rotor,
+                refined_peaks=batch.peaks,
                 known_spectra=self._of_channels[k],
             )
             for k, case in enumerate(batch.cases)

@@ -43,6 +43,7 @@ def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
         omega=reference.omega,
         drift=wave_drift(model, point, case),
         rotor=reference.rotor,
+        peaks=reference.refined_peaks,
     )
     return next(solve_accurately(_solve_with_borrowed_rotor, batch))
 
