@@ -45,6 +45,7 @@ from model.loads.channels import (
     join_outputs,
 )
 from model.loads.resultants import components
+from model.loads.tower_forces import tower_forces
 from model.mooring.line_force import DynamicMooring
 from model.mooring.yaw_moment import SecondOrderYaw
 from model.system.response import system_forces, water_forces
@@ -425,7 +426,8 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
     record = wind.record
     system = with_rotor(model, point, result.rotor)
     linear = system_forces(system, point.mean, model.options.drag_model)
-    forces = [force for force in linear if not isinstance(force, _SPECTRAL)]
+    on_tower = {f.force.name: f.with_section_loads() for f in tower_forces(system, point.mean)}
+    forces = [on_tower.get(f.name, f) for f in linear if not isinstance(f, _SPECTRAL)]
 
     qtfs = [qtf for qtf in (result.drift, model.sum_forces) if qtf is not None]
     forces += [SecondOrderInRecord(qtfs, record)]
@@ -461,7 +463,10 @@ def _channels(
     """
     grid = record.grid
     # The record's own drag and second-order forces replace their `terms` in the channels.
-    response = replace(result.response, terms={})
+    on_tower = tower_forces(result.point.system, result.point.mean)
+    solved_forces = result.response.forces
+    terms = {f.force.name: f.terms_in(record, solved_forces.get(f.force.name)) for f in on_tower}
+    response = replace(result.response, terms=terms)
 
     # The direct effect of the waves is that on a floater at rest.
     at_rest = np.zeros((len(response.dofs), len(grid.heading), len(grid.omega)), complex)

@@ -10,15 +10,24 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS
+from model.dynamics import batch
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
-from model.dynamics.force import ConstantMatrices, Force, ForceChannels, LinearTerms
+from model.dynamics.force import (
+    ConstantMatrices,
+    Force,
+    ForceChannels,
+    LinearTerms,
+    NonlinearForce,
+    with_static_stiffness,
+)
+from model.dynamics.periodic_record import PeriodicRecord
 from model.dynamics.solve import linear_terms
 from model.reuse import cached_property
 from model.system.assemble import MeanPosition, System
@@ -108,11 +117,32 @@ class TowerForce:
         size = max(np.linalg.norm(modal), np.linalg.norm(expected))
         return float(np.linalg.norm(modal - expected) / size)
 
+    @property
+    def _weights(self) -> NDArray:
+        """The turbine's channels (channels, dofs) per unit of the force's components."""
+        channels = self.system.linear_turbine.channels
+        transfer = channels.transfer * channels.below(self.height)
+        return reindex(transfer, PLATFORM_DOFS, self.force.dofs)
+
+    def terms_in(self, record: PeriodicRecord, result: Any) -> LinearTerms:
+        """Return its linear terms in a record, given its `result` of the spectral solution."""
+        terms = self.force.in_time(record, self.position[None], result)
+        terms = terms.linear_part if isinstance(terms, NonlinearForce) else terms
+        terms = with_static_stiffness(terms, self.force, self.position[None])
+        sizes = record.grid.batched().sizes
+        return batch.take(terms.checked(self.force.name, d=len(self.position), **sizes), 0)
+
+    def with_section_loads(self) -> Force:
+        """Return the force for a record, in which its nonlinear part also loads the sections."""
+        return _WithSectionLoads(
+            self.force, self.system.linear_turbine.channels.names, self._weights
+        )
+
     def in_response(self, response: Response) -> ForceChannels:
         """Return what the force adds to the turbine's channels beside its `constant` part."""
         channels = self.system.linear_turbine.channels
         dofs = self.force.dofs
-        weights = reindex(channels.transfer * channels.below(self.height), PLATFORM_DOFS, dofs)
+        weights = self._weights
         solved = (response.terms or {}).get(self.force.name, self._constant_terms)
         grid = response.excitation.omega
 
@@ -144,3 +174,36 @@ class TowerForce:
         return LinearTerms(
             mass=constant.mass, damping=constant.damping, stiffness=constant.stiffness
         )
+
+
+class _WithSectionLoads(Force):
+    """A force whose residual adds to the channels `names`, with `weights` (channels, dofs)."""
+
+    def __init__(self, force: Force, names: tuple[str, ...], weights: NDArray) -> None:
+        self.force, self.names, self.weights = force, names, weights
+        self.name, self.dofs = force.name, force.dofs
+
+    def static(self, position: NDArray) -> tuple[NDArray, NDArray]:
+        return self.force.static(position)
+
+    def in_time(
+        self, record: PeriodicRecord, position: NDArray, result: Any
+    ) -> LinearTerms | NonlinearForce:
+        force = self.force.in_time(record, position, result)
+        if isinstance(force, LinearTerms):
+            return force
+        return _ResidualInSections(force, self.names, self.weights)
+
+
+class _ResidualInSections(NonlinearForce):
+    def __init__(self, force: NonlinearForce, names: tuple[str, ...], weights: NDArray) -> None:
+        self.force, self.weights, self.names = force, weights, (*force.names, *names)
+        self.linear_part, self.damps = force.linear_part, force.damps
+        self.weak, self.repeated = force.weak, force.repeated
+
+    def residual(self, motion: NDArray) -> NDArray:
+        residual = self.force.residual(motion)
+        return np.hstack([residual, residual[:, : motion.shape[1]] @ self.weights.T])
+
+    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+        return self.force.final_channels(motion)

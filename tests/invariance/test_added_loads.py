@@ -8,7 +8,9 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.forces import ConstantMatrices, Force, LinearisedForce, LinearTerms
+from model.dynamics.force import NonlinearForce
 from model.dynamics.rigid_body import RigidBody, joined
 from model.turbine.aero.nacelle import NacelleDrag
 from model.turbine.control.fixed_speed import FixedSpeed
@@ -98,6 +100,27 @@ def test_each_kind_of_force_reaches_the_tower_loads(model, kind):
     matrix = 3e5 * np.outer(row, row)
     expected = loads(model, forces=(ConstantMatrices("dashpot", RIGID_ROTOR_DOFS, damping=matrix),))
     assert loads(model, forces=(kind(matrix),)) == pytest.approx(expected, rel=1e-3)
+
+
+@dataclass(frozen=True)
+class DashpotInTime(Dashpot):
+    def in_time(self, record, position, result):
+        force = NonlinearForce()
+        force.residual = lambda motion: -record.rate(motion) @ self.matrix.T
+        return force
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("kind", [IteratedDashpot, DashpotInTime])
+def test_each_kind_of_force_reaches_the_simulated_tower_loads(model, kind):
+    def simulated(force):
+        (result,) = fowtio.analyse(replace(model, forces=(force,)), [CALM]).case_results
+        return simulate_channels(result, Realisation(count=800, step=0.25))["TwrBsMyt"]
+
+    row = along_x(model, 87.6)
+    matrix = 5e4 * np.outer(row, row)
+    expected = simulated(ConstantMatrices("dashpot", RIGID_ROTOR_DOFS, damping=matrix))
+    assert simulated(kind(matrix)) == pytest.approx(expected, abs=0.02 * expected.std())
 
 
 @pytest.mark.extended
