@@ -239,7 +239,10 @@ def openfast(
     case: Annotated[
         list[str] | None, option("load case to run, also several times; default: all")
     ] = None,
-    seeds: Annotated[int, typer.Option(min=1, help="runs of each load case")] = 1,
+    seeds: Annotated[
+        int,
+        typer.Option(min=1, help="records of each load case; one too long for the memory is split"),
+    ] = 1,
     duration: Annotated[
         float | None,
         typer.Option(min=1, help="length of each record [s]; default: 3600; below 60: a test run"),
@@ -260,7 +263,11 @@ def openfast(
     ] = 30.0,
     output_step: Annotated[
         float | None,
-        typer.Option(min=0.001, max=1, help="time step of the records [s]; default: 0.25"),
+        typer.Option(
+            min=0.001,
+            max=1,
+            help="time step of the records [s]; default: from the natural frequencies",
+        ),
     ] = None,
     wind_field_step: Annotated[
         float | None,
@@ -273,9 +280,10 @@ def openfast(
     unsteady_aerofoils: Annotated[
         bool,
         typer.Option(
-            "--unsteady-aerofoils", help="keep the deck's UA_Mod for a parked or idling rotor"
+            "--unsteady-aerofoils/--steady-polars",
+            help="a parked or idling rotor keeps the deck's UA_Mod, or has steady polars",
         ),
-    ] = False,
+    ] = True,
     jobs: Annotated[int, typer.Option(min=1, help="parallel OpenFAST runs")] = 2,
     program: Annotated[
         Path | None,
@@ -301,7 +309,7 @@ def openfast(
     listed. Completed runs are kept when the command is repeated. The report is that of
     fowtio validate. An event is run once, with the defaults and the results of fowtio simulate.
     """
-    from fowtio.events import EVENT_STEP, SETTLING
+    from fowtio.events import SETTLING
     from fowtio.openfast import report, runs
     from fowtio.report.folder import write_document
     from fowtio.study.study_file import load
@@ -320,7 +328,7 @@ def openfast(
         duration=duration,
         transient=transient,
         event=event,
-        step=output_step or (EVENT_STEP if event else runs.Plan.step),
+        step=output_step,
         wind_field_step=wind_field_step,
         unsteady_aerofoils=unsteady_aerofoils,
         clearance=clearance,

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
-import scipy
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint
@@ -29,7 +28,6 @@ from fowtio.formats.deck.layouts import (
     SEASTATE_FILE,
     with_distinct_names,
 )
-from fowtio.formats.deck.seastate import DeckSea
 from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.mooring.map import read_map
@@ -39,13 +37,13 @@ from fowtio.formats.openfast.input import InputFile, read_input, unquote
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.text import find_file
+from fowtio.openfast.angles import wrapped_degrees
 from fowtio.openfast.controller import ControllerChoice
 from fowtio.openfast.convert_floater import tension_outputs, without_outputs
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import GRID_POINTS, WIND_STEP, turbsim_input
-from fowtio.progress import log
-from fowtio.study.design_physics import major_strips
+from fowtio.openfast.waves import RunWaves
 from model.catalogue import (
     CHANNELS,
     FIRST_ORDER,
@@ -55,17 +53,13 @@ from model.catalogue import (
     SECOND_ORDER,
     TOTAL_LOAD,
 )
-from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
 from model.loads.channels import MOTION_CHANNELS
 from model.turbine.structure.channels import YAW_BEARING_FORCES
 from model.turbine.structure.kinematics import BLADE_CHANNELS
 
 MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.log"
-STEP = 0.25  # s, default output step
-_MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
-_FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
-_CUT_OFF_OVER_PEAK = 2.5  # higher frequencies have at most 3.2 % of a sea's variance
+MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
 MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
 STRUCTURAL_CHANNELS = (
     *MOTIONS,
@@ -89,16 +83,9 @@ _CHANNELS = {
     "ServoFile": ("GenTq", "GenPwr"),
     "InflowFile": ("Wind1VelX", "Wind1VelY"),
 }
-# A parked rotor has no wake, and by default the steady polars that the model has too.
-_NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0"}
+_NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0"}  # of a parked or idling rotor
 _STEADY_POLARS = {"UA_Mod": "0", "AFAeroMod": "1"}
 _LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
-_MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
-_MAX_FINE_SAMPLES = 1e8  # where the loads of the tower depend on the grid
-_POINTS_PER_WAVE = 5  # the cubic interpolation needs four, also on the flank of the resonance
-_MIN_GRID_COUNT = 7  # NX and NY: a spacing of 10 m on a semisubmersible
-_WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
-_SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
 _LAYOUTS = {
     "EDFile": ELASTODYN_MAIN,
     "InflowFile": INFLOW,
@@ -123,6 +110,8 @@ class Run:
         Time step of the turbulent wind [s]; by default twice `step`, up to `WIND_STEP`.
     unsteady_aerofoils : bool
         Whether a parked or idling rotor keeps the deck's unsteady aerodynamics.
+    inflow_time : float or None
+        Time constant of a continuous dynamic inflow that replaces the deck's discrete one [s].
     clearance : float
         Width of the wind field on each side of the rotor [m].
     grid_points : int
@@ -149,9 +138,10 @@ class Run:
     seed: int
     duration: float
     transient: float = 0.0
-    step: float = STEP
+    step: float = 0.25
     wind_field_step: float | None = None
-    unsteady_aerofoils: bool = False
+    unsteady_aerofoils: bool = True
+    inflow_time: float | None = None
     clearance: float = CLEARANCE
     grid_points: int = GRID_POINTS
     shear: float = 0.0
@@ -170,7 +160,7 @@ class Run:
 
         A record of exactly one period contains the full variance of every Fourier component.
         """
-        return max(self.duration - self.transient, _MINIMUM_PERIOD)
+        return max(self.duration - self.transient, MINIMUM_PERIOD)
 
     @property
     def name(self) -> str:
@@ -238,8 +228,8 @@ def write_input(
     channels["EDFile"] += tuple(name for name in _ON_REQUEST if name in point.outputs.names)
     if deck.sea is not None and deck.hydrodyn is not None:
         name = "HydroFile" if deck.sea.input.path == deck.hydrodyn.path else "SeaStFile"
-        modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
-        modules[name] |= _short_wave_grid(run, deck.sea, point, modules[name])
+        waves = RunWaves(case=run.case, deck_sea=deck.sea, point=point, keeps_waves=run.keeps_waves)
+        modules[name] = modules.get(name, {}) | waves.values(run.seed, run.period)
         channels[name] = ("Wave1Elev",)
     if deck.hydrodyn is not None:
         modules.setdefault("HydroFile", {})
@@ -287,10 +277,9 @@ def _turbine(
 
     `pitch` is the blade pitch without a controller [rad].
     """
-    modules = {"EDFile": _structure(run, point, pitch)}
+    modules = {"EDFile": _structure(run, point, mean_pitch(point, pitch))}
     if run.case.wind_speed > 0:
-        at_standstill = _NO_WAKE | ({} if run.unsteady_aerofoils else _STEADY_POLARS)
-        modules["AeroFile"] = at_standstill if run.case.parked else {}
+        modules["AeroFile"] = _aerodynamics(run)
         modules["InflowFile"] = _wind(run, deck)
     if deck.servodyn is not None:
         control = _no_control(pitch) if point.controlled is None else {}
@@ -302,6 +291,13 @@ def _turbine(
         if isinstance(run.event, Shutdown):
             modules["ServoFile"] |= _shutdown(run.event, run.transient + run.event.delay)
     return modules
+
+
+def _aerodynamics(run: Run) -> dict[str, str]:
+    """Values of AeroDyn for the wake and the aerofoils."""
+    if run.case.parked:
+        return _NO_WAKE | ({} if run.unsteady_aerofoils else _STEADY_POLARS)
+    return {"DBEMT_Mod": "3", "tau1_const": f"{run.inflow_time:.4g}"} if run.inflow_time else {}
 
 
 def _shutdown(event: Shutdown, start: float) -> dict[str, str]:
@@ -392,11 +388,12 @@ def _source(primary: InputFile, name: str) -> InputFile:
 def _duration_and_output(run: Run, step: float) -> dict[str, str]:
     """Values of the main file for the length of a run and a small binary record.
 
-    The output step is rounded to a multiple of `step`, the time step DT of the deck [s].
+    The output step is rounded down to a multiple of `step`, the time step DT of the deck [s].
     """
+    steps_per_output = max(int(run.step / step + 1e-6), 1)
     return {
         "TMax": f"{run.duration:g}",
-        "DT_Out": f"{max(round(run.step / step), 1) * step:g}",
+        "DT_Out": f"{steps_per_output * step:g}",
         "TStart": "0",
         "OutFileFmt": "2",
         "Linearize": "False",
@@ -406,15 +403,21 @@ def _duration_and_output(run: Run, step: float) -> dict[str, str]:
     }
 
 
+def mean_pitch(point: OperatingPoint, held: float) -> float:
+    """Return the mean blade pitch [rad] of the controller, or without one the `held` pitch."""
+    if point.controlled is None:
+        return held
+    return float(point.outputs.mean[point.outputs.names.index("BldPitch1")])
+
+
 def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     """Return ElastoDyn's values: the free DOFs, and initial conditions near the mean position.
 
-    `pitch` is the blade pitch without a controller [rad].
+    `pitch` is the mean blade pitch [rad].
     """
     mean = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
     controlled = point.controlled is not None
     parked = run.case.parked
-    pitch = float(mean["BldPitch1"]) if controlled else pitch
     # The DOFs that are free in the model are switched on.
     values = {
         STRUCTURE_FLAGS[d]: "True"
@@ -430,8 +433,8 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         values["RotSpeed"] = f"{parked.rotor_speed * 30 / np.pi:.7g}"
     if parked is not None:
         values["AzimB1Up"] = "0"
-        values["Azimuth"] = f"{_degrees(parked.azimuth or 0.0) % 360:.2f}"
-    values |= {f"BlPitch({k})": f"{_degrees(pitch):.2f}" for k in (1, 2, 3)}
+        values["Azimuth"] = f"{wrapped_degrees(parked.azimuth or 0.0) % 360:.2f}"
+    values |= {f"BlPitch({k})": f"{wrapped_degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
 
     decimals = 2
@@ -451,12 +454,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
 
 def _yaw(case: LoadCase) -> str:
     """Return the nacelle yaw angle."""
-    return f"{_degrees(case.wind_heading - (case.parked or case).yaw_error):.2f}"
-
-
-def _degrees(angle: float) -> float:
-    """Return an angle to two decimals in the range that OpenFAST accepts, (-180, 180] deg."""
-    return 180 - (180 - round(float(np.degrees(angle)), 2)) % 360
+    return f"{wrapped_degrees(case.wind_heading - (case.parked or case).yaw_error):.2f}"
 
 
 def _no_control(pitch: float) -> dict[str, str]:
@@ -501,7 +499,7 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
     # A turbulence intensity above zero selects TurbSim's field. PropagationDir is clockwise.
     return {
         "WindType": "3" if run.intensity else "1",
-        "PropagationDir": f"{_degrees(-case.wind_heading):g}",
+        "PropagationDir": f"{wrapped_degrees(-case.wind_heading):g}",
         "NWindVel": "1",
         "WindVxiList": f"{x:g}",
         "WindVyiList": f"{y:g}",
@@ -510,149 +508,3 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
         "RefHt": hub_height,
         "PLexp": f"{run.shear:g}",
     } | ({"FileName_BTS": f'"{WIND_FIELD}"'} if run.intensity else {})
-
-
-def _waves(run: Run, deck_sea: DeckSea) -> dict[str, str]:
-    """Return the wave and current inputs of a run, with one wave probe at the origin.
-
-    With `run.keeps_waves`, the sea state stays that of the deck. `run.period` is the time after
-    which the waves repeat [s].
-    """
-    sea = run.case.sea
-    values = {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
-    # A deck's regular waves (WaveMod 1) or wave files (5 to 7) keep their duration and seed.
-    if not (run.keeps_waves and deck_sea.wave_model[0] in "1567"):
-        values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
-    if sea.kind != "still" and (sea.heading or sea.spreading is not None):
-        values |= _square_grid(deck_sea.input, run.period)
-    if not run.keeps_waves:
-        values |= _sea_state(run, deck_sea)
-    if sea.kind != "still" and sea.spreading is not None:
-        step = float(values.get("WaveDT", deck_sea.input.number("WaveDT")))
-        count = deck_sea.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
-        values |= _directions(count, run.period, step)
-    return values
-
-
-def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
-    """Return WaveNDir and WaveTMax for a short-crested sea that lasts at least a `period`.
-
-    SeaState needs an odd number of directions that divides the number of frequencies. It rounds
-    the latter up to a product of small primes. `minimum` is the least number of directions,
-    `period` the repeat period of the waves [s], and `step` is WaveDT [s].
-    """
-    needed_frequencies = round(period / step / 2)
-    candidates = range(minimum | 1, 2 * minimum + 1, 2)  # odd numbers
-    frequencies = scipy.fft.next_fast_len(needed_frequencies)
-    while not (counts := [n for n in candidates if frequencies % n == 0]):
-        frequencies = scipy.fft.next_fast_len(frequencies + 1)
-    # WaveTMax is half a step short of 2 × frequencies steps, so that rounding up gives that number.
-    return {"WaveNDir": str(counts[0]), "WaveTMax": f"{(2 * frequencies - 0.5) * step:.10g}"}
-
-
-def _sea_state(run: Run, deck_sea: DeckSea) -> dict[str, str]:
-    """Values of the waves and the current of a load case."""
-    sea = run.case.sea
-    if run.case.more_seas or sea.kind not in _SPECTRA:
-        what = "several seas at a time" if run.case.more_seas else f"a {sea.kind} spectrum"
-        raise ModelError(f"load case {run.case.name!r}: OpenFAST has no waves of {what}")
-    values = {"WaveMod": _SPECTRA[sea.kind]}
-    values |= {"WaveDir": f"{_degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
-    if sea.kind != "still":
-        values |= _spectrum(sea, deck_sea)
-    if sea.spreading is not None:
-        values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
-        values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
-    if run.case.current is not None:
-        current = run.case.current
-        values |= {"CurrMod": "1", "CurrNSRef": f"{current.near_surface_depth:g}"}
-        for speed_name, heading_name, speed, heading in (
-            ("CurrSSV0", "CurrSSDir", current.sub_surface, current.sub_surface_heading),
-            ("CurrNSV0", "CurrNSDir", current.near_surface, current.near_surface_heading),
-            ("CurrDIV", "CurrDIDir", current.depth_independent, current.depth_independent_heading),
-        ):
-            values |= {speed_name: f"{speed:g}", heading_name: f"{_degrees(heading):g}"}
-    return values
-
-
-def _new_cut_offs(sea: SeaState, deck_sea: DeckSea) -> tuple[float, float] | None:
-    """Return the range of the waves [rad/s], or None if that of a JONSWAP deck suits the sea."""
-    if sea.band is not None:
-        return 2 * np.pi * sea.band[0], 2 * np.pi * sea.band[1]
-    needed = _CUT_OFF_OVER_PEAK * 2 * np.pi / (sea.peak_period or np.inf)
-    if deck_sea.wave_model != _SPECTRA["jonswap"]:
-        return 0.0, max(_FASTEST_WAVE, needed)
-    if deck_sea.input.number("WvHiCOff") < needed:
-        return deck_sea.input.number("WvLowCOff"), needed
-    return None
-
-
-def _spectrum(sea: SeaState, deck_sea: DeckSea) -> dict[str, str]:
-    """Values of the wave spectrum."""
-    values = {"WaveHs": f"{sea.significant_height:g}"}
-    if cut_offs := _new_cut_offs(sea, deck_sea):
-        low, high = cut_offs
-        values |= {"WvLowCOff": f"{low:.6g}", "WvHiCOff": f"{high:.6g}"}
-        if deck_sea.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
-            values["WaveDT"] = f"{min(STEP, np.pi / high):g}"
-    if sea.peak_period is not None:
-        gamma = 1.0 if sea.kind == "pierson_moskowitz" else sea.gamma
-        values["WaveTp"] = f"{sea.peak_period:g}"
-        values["WavePkShp"] = '"DEFAULT"' if gamma is None else f"{gamma:g}"
-    return values
-
-
-def _short_wave_grid(
-    run: Run, deck_sea: DeckSea, point: OperatingPoint, changed: Mapping[str, str]
-) -> dict[str, str]:
-    """Return NX and NY that resolve the waves at the tower's frequency, or warn that none can.
-
-    Only the inertia forces of strip theory need them. `changed` has the other new values.
-    """
-    source, sea, hydro = deck_sea.input, run.case.sea, point.system.hydro
-    towers = point.modes.frequency[np.isin(point.modes.names, ("tower_fa1", "tower_ss1"))]
-    is_irregular = changed.get("WaveMod", deck_sea.wave_model)[0] in "23457"
-    if not (major_strips(hydro) and is_irregular and len(towers) and source.has("NY")):
-        return {}
-
-    def values(*names: str) -> np.ndarray:
-        return np.array([float(changed.get(name) or source.number(name)) for name in names])
-
-    wavelength = 2 * np.pi * hydro.gravity / min(towers.max(), *values("WvHiCOff")) ** 2
-    along = np.abs([np.cos(sea.heading), np.sin(sea.heading)]) if sea.spreading is None else 1.0
-    waves = along * values("X_HalfWidth", "Y_HalfWidth") / wavelength
-    counts = 1 + np.ceil(_POINTS_PER_WAVE * waves).clip(min=1)
-    if (counts <= values("NX", "NY")).all():
-        return {}
-    layers, period, step = values("NZ", "WaveTMax", "WaveDT")
-    longest = _MAX_FINE_SAMPLES * step / (layers * np.prod(2 * counts - 1))
-    if period > longest:
-        log.warning(
-            f"in {run.case.name!r}, SeaState's grid cannot resolve the waves of {wavelength:.3g} m"
-            " that excite the tower, so its loads can be much too low. A fine grid fits into"
-            f" memory only for runs of up to {longest:.0f} s; shorten them and add seeds"
-        )
-        return {}
-    return {name: f"{count:.0f}" for name, count in zip(("NX", "NY"), counts, strict=True)}
-
-
-def _square_grid(source: InputFile, period: float) -> dict[str, str]:
-    """Return SeaState's inputs for a kinematics grid with as many points in y as in x.
-
-    Waves that do not run along x need it. The result is empty if NY is already as large as NX.
-    If the grid exceeds the memory limit, first its time step and then its spacing are increased.
-
-    `source` is the input file of the sea, and `period` is the repeat period of the waves [s].
-    """
-    if not source.has("NY") or source.integer("NY") >= source.integer("NX"):
-        return {}
-    count, step = source.integer("NX"), source.positive("WaveDT")
-    # The grid has (2 NX - 1) (2 NY - 1) NZ points, at period / WaveDT instants. The limit thus
-    # allows `points_per_step` times WaveDT points in a horizontal plane. `count` is NX = NY.
-    points_per_step = _MAX_GRID_SAMPLES / (source.integer("NZ") * period)
-    if (2 * count - 1) ** 2 > points_per_step * step:
-        step = max(step, STEP)
-        affordable = int(np.sqrt(points_per_step * step) + 1) // 2  # the largest NX that fits
-        count = min(count, max(affordable, source.integer("NY"), _MIN_GRID_COUNT))
-    width = max(source.number("X_HalfWidth"), source.number("Y_HalfWidth"))
-    return {"Y_HalfWidth": f"{width:g}", "NX": str(count), "NY": str(count), "WaveDT": str(step)}

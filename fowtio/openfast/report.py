@@ -8,8 +8,6 @@ from pathlib import Path
 
 from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.formats.deck.deck import Deck, read_deck
-from fowtio.formats.deck.layouts import PRIMARY
-from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
@@ -33,7 +31,6 @@ from fowtio.validation.report import reported_early, validation_document
 from fowtio.validation.study import validate_study
 
 _CONVERSION = "conversion to OpenFAST 5"
-_INFLOW_STEP = 0.0125  # s; a quarter of the step at which the torque is up to 14 % too high
 _METHOD = (
     "The lists come from a comparison of the deck with the files that OpenFAST reads. "
     "Output settings and channel lists are not compared."
@@ -62,7 +59,7 @@ def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
     return InputSummary(
         changes=deck_changes(deck, runs[0].deck or deck, mains),
         libraries=tuple(dict.fromkeys(library for run in runs for library in run.libraries)),
-        alerts=tuple(dict.fromkeys([*_alerts(read_deck(deck), runs), *_step_alerts(runs, mains)])),
+        alerts=tuple(dict.fromkeys(_alerts(read_deck(deck), runs))),
     )
 
 
@@ -94,31 +91,6 @@ def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
         if deck.blades is None:
             remedy = "The deck lacks the files of AeroDyn 15; OpenFAST 5 has no AeroDyn 14."
         yield Alert(severity=WARNING, code="no_wind", message=text, remedy=remedy)
-
-
-def _step_alerts(runs: Sequence[Run], mains: dict[str, Path]) -> Iterator[Alert]:
-    """Warn of runs in turbulence whose time step is too long for AeroDyn's dynamic inflow.
-
-    This concerns DBEMT_Mod 1 and 2, which work in discrete time; see
-    validation/scripts/inflow_time_step.py. `mains` has the main file of each run by its name.
-    """
-    for run in runs:
-        main = read_input(mains[run.name], PRIMARY)
-        if not run.intensity or run.case.parked or main.integer("CompAero", 0) != 2:
-            continue
-        dbemt_mod = read_input(main.file("AeroFile")).integer("DBEMT_Mod", 0)
-        step = main.number("DT")
-        if dbemt_mod in (1, 2) and step > _INFLOW_STEP:
-            yield Alert(
-                severity=WARNING,
-                code="inflow_time_step",
-                kind="dynamic_inflow",
-                message="OpenFAST overestimates the mean power and thrust in turbulence below"
-                f" rated wind speed, because DT = {step:g} s is too long for DBEMT_Mod"
-                f" {dbemt_mod}.",
-                remedy=f"Use DBEMT_Mod 3 with tau1_const, or a DT of at most {_INFLOW_STEP:g} s.",
-                size=step,
-            )
 
 
 def run_openfast(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import math
 import os
 import re
 import subprocess
@@ -25,7 +26,15 @@ from fowtio.analysis.model import ALL_DOFS
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity, wind_grid
 from fowtio.atomic import copy_path, move_file, path_inside, program_log, work_folder, write_file
 from fowtio.errors import ModelError
-from fowtio.events import Event, Release, event_case, event_duration, require_possible, wind_of
+from fowtio.events import (
+    EVENT_STEP,
+    Event,
+    Release,
+    event_case,
+    event_duration,
+    require_possible,
+    wind_of,
+)
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS
 from fowtio.formats.hydro.wamit_qtf import write_member_drift
@@ -39,10 +48,21 @@ from fowtio.formats.openfast.native import (
 )
 from fowtio.openfast.controller import ControllerChoice, choose_controller, deck_library
 from fowtio.openfast.deck_values import deck_values
-from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
+from fowtio.openfast.input_files import (
+    MAIN,
+    MINIMUM_PERIOD,
+    WIND,
+    WIND_FIELD,
+    WIND_LOG,
+    Run,
+    mean_pitch,
+    write_input,
+)
 from fowtio.openfast.missing import active_controls, missing_files, require_coefficients
+from fowtio.openfast.time_steps import inflow_time, output_step
 from fowtio.openfast.turbsim import GRID_POINTS
 from fowtio.openfast.version5 import is_version_5, refuse_fast7, write_version_5
+from fowtio.openfast.waves import RunWaves
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
 from fowtio.resources import installed_program
@@ -59,6 +79,7 @@ DURATION = 3600.0  # s
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
 MIN_PERIODS = 20.0  # of a resonance with 8 % damping give ten independent values of its σ
+GRID_MEMORY = 3.2e9  # bytes that the wave kinematics of one run may take
 _ENDED = "terminated normally"
 
 
@@ -71,17 +92,21 @@ class Plan:
     cases : sequence of str
         Names of load cases; empty for all.
     seeds : int
-        Runs of each load case.
+        Records of each load case, before they are split.
     first_seed : int
         The seeds are consecutive numbers from this one.
     clearance : float
         Width of the wind field on each side of the rotor [m].
-    step : float
-        Output step [s].
+    step : float or None
+        Output step [s]; by default one that resolves the model's modes, or that of events.
     wind_field_step : float or None
         Time step of the turbulent wind [s]; by default twice `step`, up to 0.25 s.
     unsteady_aerofoils : bool
         Whether a parked or idling rotor keeps the deck's unsteady aerodynamics.
+    continuous_inflow : bool
+        Whether the deck's dynamic inflow is integrated in its form without a time-step error.
+    splits : bool
+        Whether a record whose waves exceed `GRID_MEMORY` is split into several shorter seeds.
     duration, transient : float
         Of a record [s]; the run has both. The default duration is one hour, or suits the event.
     event : Event or None
@@ -98,9 +123,11 @@ class Plan:
     seeds: int = 1
     first_seed: int = 1
     clearance: float = CLEARANCE
-    step: float = STEP
+    step: float | None = None
     wind_field_step: float | None = None
-    unsteady_aerofoils: bool = False
+    unsteady_aerofoils: bool = True
+    continuous_inflow: bool = True
+    splits: bool = True
     duration: float | None = None
     transient: float = 600.0
     event: Event | None = None
@@ -150,16 +177,9 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     if not plan.as_is:
         deck = in_version_5(deck, folder, wind=any(case.wind_speed for case in cases))
     runs = [
-        _write_run(
-            _planned_run(operating_points, source, case, seed, plan),
-            operating_points,
-            source,
-            deck,
-            folder,
-            plan,
-        )
+        _write_run(run, operating_points, source, deck, folder, plan)
         for case in cases
-        for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
+        for run in _planned_runs(operating_points, source, deck, case, plan)
     ]
     return _with_references(study, operating_points, runs, folder, plan.transient), tuple(runs)
 
@@ -177,10 +197,54 @@ def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
     return read_deck(write_version_5(deck, work_folder(folder, "deck")))
 
 
-def _planned_run(
-    operating_points: OperatingPoints, source: Source, case: LoadCase, seed: int, plan: Plan
+def _planned_runs(
+    operating_points: OperatingPoints, source: Source, deck: Deck, case: LoadCase, plan: Plan
+) -> list[Run]:
+    """Return the runs of all seeds of a load case; `deck` may be a conversion of the study's."""
+    point = operating_points.point_of(case)
+    run = _first_run(operating_points, source, case, plan)
+
+    # An event in steady wind changes the time constant of the wake, which DBEMT_Mod 2 follows.
+    is_stationary = run.event is None or run.intensity > 0
+    if plan.continuous_inflow and is_stationary and case.wind_speed and not case.parked:
+        pitch = mean_pitch(point, held_pitch(source.study, deck, case, point))
+        run = replace(run, inflow_time=inflow_time(deck, point, pitch))
+
+    parts = 1
+    if plan.splits and run.event is None and deck.sea is not None and deck.hydrodyn is not None:
+        waves = RunWaves(case=case, deck_sea=deck.sea, point=point, keeps_waves=run.keeps_waves)
+        parts, run = _split(run, waves.bytes_per_second)
+    return [replace(run, seed=run.seed + k) for k in range(parts * plan.seeds)]
+
+
+def _split(run: Run, bytes_per_second: float) -> tuple[int, Run]:
+    """Return how many runs within `GRID_MEMORY` make up the record of a run, and the first one.
+
+    SeaState stores the kinematics of the whole record at all points of its grid. A coarser grid
+    would lose the short waves.
+    """
+    if run.period * bytes_per_second <= GRID_MEMORY:
+        return 1, run
+    longest = max(GRID_MEMORY // bytes_per_second, MINIMUM_PERIOD)
+    if (memory := longest * bytes_per_second) > GRID_MEMORY:
+        log.warning(
+            f"Each run of {run.case.name!r} needs {memory / 1e9:.1f} GB of memory for its waves."
+            " If that is too much, use --jobs 1, or reduce NZ or WvHiCOff in the deck."
+        )
+    parts = math.ceil(run.period / longest)
+    if parts == 1:
+        return 1, run
+    period = max(math.ceil(run.period / parts), MINIMUM_PERIOD)
+    log.info(
+        f"{run.case.name}: {parts} seeds of {period:g} s each, so that the waves fit in memory"
+    )
+    return parts, replace(run, duration=run.transient + period)
+
+
+def _first_run(
+    operating_points: OperatingPoints, source: Source, case: LoadCase, plan: Plan
 ) -> Run:
-    """Return the run of one load case and seed.
+    """Return the run of the first seed of a load case, with the whole duration of the plan.
 
     If the study has no load cases and the model cannot represent the wind of the deck, the run
     keeps the deck's wind and turbine settings. It keeps the deck's waves if the load case has them.
@@ -189,18 +253,21 @@ def _planned_run(
     deck = source.deck
     is_deck_case = not source.study.cases
     has_wind = _can_run_in_own_wind(deck)
+    point = operating_points.point_of(case)
+    blades = operating_points.model.rotor.blades
+    default_step = EVENT_STEP if plan.event else output_step(case, point, blades)
 
     run = Run(
         case=case,
-        seed=seed,
+        seed=plan.first_seed,
         duration=(plan.duration or DURATION) + plan.transient,
         transient=plan.transient,
-        step=plan.step,
+        step=plan.step or default_step,
         wind_field_step=plan.wind_field_step,
         unsteady_aerofoils=plan.unsteady_aerofoils,
         clearance=plan.clearance,
         grid_points=operating_points.settings.wind_grid or GRID_POINTS,
-        switches=_rotor_switches(source.study, deck, operating_points.point_of(case)),
+        switches=_rotor_switches(source.study, deck, point),
         shear=shear_exponent(case, deck.shear),
         intensity=turbulence_intensity(case, operating_points.model.options)
         if case.wind_speed
@@ -521,6 +588,11 @@ def _remedy(log: str) -> str:
         )
     if "Grid too small in Y" in " ".join(log.split()):
         return "The rotor left the wind field sideways. Increase --clearance."
+    if "Tower strike" in " ".join(log.split()):
+        return (
+            "A blade has struck the tower. The stalled blades of a parked or idling rotor can be "
+            "unstable with one model of the aerofoils: try another UA_Mod, or --steady-polars."
+        )
     if re.search(r"OpenFAST-v?[1-4]\.", log):
         return "OpenFAST before version 5 needs a deck of its own version and --as-is."
     return "To run an earlier deck without conversion, give --as-is and --program."
@@ -618,6 +690,8 @@ def _description(run: Run, deck: Deck) -> str:
         options += f"wind field step {run.wind_field_step:g} s\n"
     if case.parked and run.unsteady_aerofoils:
         options += "unsteady aerofoils\n"
+    if run.inflow_time:
+        options += "continuous dynamic inflow\n"
     if run.event is not None:
         options += f"event at {run.transient:g} s: {run.uniform_wind or run.event}\n"
     return (

@@ -161,8 +161,13 @@ def resolving_step(item: LoadCaseResult) -> float:
     statistics = item.statistics
     m0, _, _, m4 = statistics.moments[statistics.std > _NOISE].T
     # A sine with the same ratio of curvature to amplitude has the frequency (m4 / m0)^¼.
+    return step_for_peaks(np.max((m4 / m0) ** 0.25, initial=0.0))
+
+
+def step_for_peaks(frequency: float) -> float:
+    """Return a round time step [s], at most 0.5 s, that resolves the peaks of a sine [Hz]."""
     # The floor of 1/6 Hz gives the longest step of 0.5 s.
-    longest = 1 / (_SAMPLES_PER_PEAK * np.max((m4 / m0) ** 0.25, initial=1 / 6))
+    longest = 1 / (_SAMPLES_PER_PEAK * max(frequency, 1 / 6))
 
     # Take the longest round step in the same decade that does not exceed this limit.
     exponent = np.floor(np.log10(longest))

@@ -25,6 +25,7 @@ from fowtio.study.study_file import Study
 from model.turbine.aero.performance import rotor_performance
 from model.turbine.control.simulation import ControlledRotor
 from model.turbine.control.tuning import GenericTuning
+from validation.tools.reference_runs import stored_plan
 from validation.tools.tables import print_table
 
 STUDY = Path(__file__).parents[1] / "oc4_deepcwind" / "oc4_operating.fowt"
@@ -32,9 +33,9 @@ STUDY = Path(__file__).parents[1] / "oc4_deepcwind" / "oc4_operating.fowt"
 SHIPPED = {"iea15": (0.2, 1.0, 150.0), "nrel5": (0.6, 0.7, 90.0)}
 PUSH = 0.2  # deg of platform pitch; quadratic drag would hide the growth of a large motion
 CRITICAL_WINDS, CRITICAL_PARTS = (13, 15), (0.8, 1.25)  # m/s, and parts of the critical gain
-CRITICAL_PLAN = Plan(duration=240.0, transient=60.0)
+CRITICAL_PLAN = stored_plan(duration=240.0, transient=60.0)
 FOCAL_PERIOD = 13.45  # s
-FOCAL_PLAN = Plan(duration=10 * FOCAL_PERIOD, transient=20 * FOCAL_PERIOD)
+FOCAL_PLAN = stored_plan(duration=10 * FOCAL_PERIOD, transient=20 * FOCAL_PERIOD)
 FOCAL_AEROFOILS = (5, 0)  # UA_Mod
 FOCAL_WINDOWS = {"w9": (705.0, 810.0), "w13": (1050.0, 1300.0)}  # s, of steady wind in the basin
 

@@ -39,7 +39,7 @@ from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.input_files import MOTIONS, WIND_FIELD
-from fowtio.openfast.runs import Plan, find_program, run_all, write_runs
+from fowtio.openfast.runs import find_program, run_all, write_runs
 from fowtio.results.simulation import in_openfast_units
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import GROUPS, PREDICTION, REPLAY, SMALL_MEAN, group_of
@@ -48,6 +48,7 @@ from fowtio.validation.results import Validation
 from model.conventions import PLATFORM_DOFS
 from model.environment.current import Current
 from model.loads.channels import MOTION_CHANNELS
+from validation.tools.reference_runs import stored_plan
 from validation.tools.third_party import SHARED
 
 ROOT = Path(__file__).parents[2]
@@ -196,7 +197,7 @@ def run_from_zero(floater: str, case: fowtio.LoadCase, duration: float) -> Path:
     """
     folder = STORED / floater
     study = replace(fowtio.load(EXAMPLES / "scorecard" / floater / "study.fowt"), cases=(case,))
-    _, (run,) = write_runs(study, folder, Plan(duration=duration, transient=0.0, step=STEP))
+    _, (run,) = write_runs(study, folder, stored_plan(duration=duration, transient=0.0, step=STEP))
     changes = {"ED.dat": dict.fromkeys(MOTIONS, "0"), "SeaSt.dat": {"WaveTMax": f"{2 * duration}"}}
     for name, values in changes.items():
         path = folder / run.name / name

@@ -18,10 +18,11 @@ from fowtio.events import Event, OperatingGust, Release, Shutdown, WindStep, eve
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.report import event_record
-from fowtio.openfast.runs import Plan, find_program, run_all, write_runs
+from fowtio.openfast.runs import find_program, run_all, write_runs
 from fowtio.report.chart import DASHED, INK, ORANGE, SMALL, Chart, Curve, Panel
 from fowtio.report.plot import save_figure
 from fowtio.simulation.report import time_panel
+from validation.tools.reference_runs import stored_plan
 
 VALIDATION = Path(__file__).resolve().parents[1]
 FOLDER = VALIDATION / "events"
@@ -32,7 +33,7 @@ PARKED = {
 RELEASES = {"surge": 5.0, "heave": 3.0, "pitch": np.radians(4.0)}
 IN_WIND = (OperatingGust("B"), WindStep(3.0), Shutdown(np.radians(8.0)))
 IN_GUST = Shutdown(np.radians(8.0), gust="B", delay=4.0)
-PLAN = Plan(transient=100.0, duration=50.0, step=0.05)
+PLAN = stored_plan(transient=100.0, duration=50.0, step=0.05)
 CHANNELS = ("TwrBsMyt", "PtfmPitch", "RotSpeed")
 _RECORDED = (*CHANNELS, "Wind1VelX", "PtfmSurge", "RtAeroFxh", "NcIMUTAxs", "RootMyb1")
 _COMPARED = [name for name in _RECORDED if name != "Wind1VelX"]

@@ -22,6 +22,7 @@ from fowtio.export.fmu.simulation.simulate import Simulation
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.units import channel_unit
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
+from validation.tools.reference_runs import stored_plan
 from validation.tools.tables import print_table
 
 OC4 = Path(__file__).resolve().parents[1] / "oc4_deepcwind"
@@ -63,11 +64,11 @@ class Pair(NamedTuple):
 def write_records(folder: Path) -> None:
     """Run the release and the curtailment in OpenFAST."""
     parked = fowtio.load(OC4 / "input" / "oc4.fst")
-    release = Plan(event=Release(surge=RELEASE), duration=600.0, step=0.5)
+    release = stored_plan(event=Release(surge=RELEASE), duration=600.0, step=0.5)
     write_record(parked, release, folder / "release", "release_20m", _MOTIONS)
 
     operating = fowtio.load(OC4 / "oc4_operating.fowt")
-    curtailment = Plan(cases=["op12"], duration=1200.0, transient=LEAD_IN)
+    curtailment = stored_plan(cases=["op12"], duration=1200.0, transient=LEAD_IN)
     write_record(operating, curtailment, folder / "curtailed", "curtailed", _MOTIONS + _ROTOR)
 
 

@@ -14,20 +14,24 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
+from fowtio.atomic import write_file
+from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.channels import WAVE
 from fowtio.openfast.input_files import MOTIONS
-from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
+from fowtio.openfast.runs import find_program, record, run_all, write_runs
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import WAVEFORM
 from fowtio.validation.hydro_loads import load_causes
 from fowtio.validation.results import Validation
 from model.catalogue import HYDRO_LOADS
+from validation.tools.reference_runs import stored_plan
 
 VALIDATION = Path(__file__).parents[1]
 RECORDS = VALIDATION / "short_records"
 DECKS = {"oc4": "oc4_deepcwind/input/oc4.fst", "spar": "scorecard/spar_5mw/main.fst"}
 PERIOD, TRANSIENT = 600.0, 200.0  # s
+WAVE_STEPS = {"oc4": {"WaveDT": "0.25"}}  # s, where the record differs from the deck
 SEA = fowtio.SeaState(significant_height=5.0, peak_period=11.0, heading=np.radians(30))
 CASE = fowtio.LoadCase(name="oblique", wind_speed=0.0, turbulence=None, sea=SEA)
 PLANTED = {  # the attribute of the coefficients, and the element that is scaled by 1.3
@@ -47,7 +51,11 @@ def study_of(floater: str) -> fowtio.Study:
 
 def renew(floater: str, folder: Path) -> None:
     """Run OpenFAST, and store the waves, the motions and the hydrodynamic loads."""
-    _, runs = write_runs(study_of(floater), folder, Plan(duration=PERIOD, transient=TRANSIENT))
+    _, runs = write_runs(
+        study_of(floater), folder, stored_plan(duration=PERIOD, transient=TRANSIENT)
+    )
+    sea = folder / runs[0].name / "SeaSt.dat"
+    write_file(sea, set_values(sea.read_text("utf-8"), WAVE_STEPS.get(floater, {})))
     run_all(runs, folder, find_program(None))
     series = fowtio.read_timeseries(record(folder, runs[0]))
     wanted = {WAVE, *MOTIONS, *(name for six in HYDRO_LOADS.values() for name in six)}

@@ -23,10 +23,11 @@ from fowtio.analysis.load_case_points import assemble_model
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.input_files import MAIN
-from fowtio.openfast.runs import Plan, run_program, write_runs
+from fowtio.openfast.runs import run_program, write_runs
 from fowtio.study.study_file import Study
 from model.environment.sea import SeaState
 from model.turbine.aero.aerodynamics import Parked
+from validation.tools.reference_runs import stored_plan
 
 NAME = "IEA-15-240-RWT-UMaineSemi"
 DECK = distribution("rosco").locate_file(f"Examples/Test_Cases/IEA-15-240-RWT/{NAME}/{NAME}.fst")
@@ -46,7 +47,7 @@ CASE = LoadCase(
 
 def released(study: Study, aerofoils: str, folder: Path) -> pd.DataFrame:
     """Return OpenFAST's time series from a side-side deflection of the tower."""
-    plan = Plan(duration=DURATION, transient=0.0, step=STEP)
+    plan = stored_plan(duration=DURATION, transient=0.0, step=STEP)
     _, (run,) = write_runs(study, folder / aerofoils, plan)
     folder = folder / aerofoils / run.name
     changes = {"ED.dat": {"TTDspSS": "0.1"}, "Aero.dat": {"UA_Mod": AEROFOILS[aerofoils]}}

@@ -19,9 +19,10 @@ from fowtio.lifetime.fatigue.tower import stress_utilisations
 from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.bounds import TOWER_STRESS
 from fowtio.lifetime.verdict.simulated import with_simulations
-from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
+from fowtio.openfast.runs import find_program, record, run_all, write_runs
 from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, components
 from model.loads.statistics import stack
+from validation.tools.reference_runs import stored_plan
 from validation.tools.scorecard.report import FOLDER
 
 ROOT = Path(__file__).parents[2]
@@ -57,7 +58,7 @@ def in_openfast(floater: str, case: fowtio.LoadCase) -> list[float]:
     """Return the largest `MOMENTS` [N m] in one run; a finished run is kept."""
     study = replace(fowtio.load(FOLDER / floater / "study.fowt"), cases=(case,))
     folder = RUNS / floater
-    _, runs = write_runs(study, folder, Plan(duration=DURATION, transient=TRANSIENT))
+    _, runs = write_runs(study, folder, stored_plan(duration=DURATION, transient=TRANSIENT))
     run_all(runs, folder, find_program(None), jobs=1)
     series = fowtio.read_timeseries(record(folder, runs[0]))
     resultants = (np.hypot(*map(series.channel, components(name))) for name in MOMENTS)

@@ -25,6 +25,7 @@ from fowtio.results.rainflow import rainflow_del
 from fowtio.study.study_file import Study
 from model.loads.fatigue import wohler_exponents
 from model.loads.sections import ExtraOutputs
+from validation.tools.reference_runs import stored_plan
 from validation.tools.scorecard.records import between
 from validation.tools.scorecard.wind import field_axes, veers_field
 
@@ -50,7 +51,9 @@ def write_wind(model: fowtio.Model, case: LoadCase, period: float, folder: Path)
 
 def write_run(study: Study, folder: Path, period: float, transient: float) -> Path:
     """Write OpenFAST's input for the load case of a study, and return the folder of the run."""
-    _, (run,) = write_runs(study, folder, Plan(duration=period, transient=transient, step=STEP))
+    _, (run,) = write_runs(
+        study, folder, stored_plan(duration=period, transient=transient, step=STEP)
+    )
     write_wind(fowtio.build(study), run.case, period, folder / run.name)
     return folder / run.name
 

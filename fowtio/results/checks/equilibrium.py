@@ -25,8 +25,8 @@ from model.turbine.structure.tower import TOWER_MODES
 
 STALL_REMEDY = (
     "Stalled blades drive this mode, and the steady polars of a parked or idling rotor can "
-    "overstate that. Simulate the load case in OpenFAST with unsteady aerofoils: restore UA_Mod "
-    "in the Aero.dat that fowtio openfast writes."
+    "overstate that. Simulate the load case with fowtio openfast, from a deck with unsteady "
+    "aerofoils (UA_Mod)."
 )
 
 # These are fractions of the buoyancy. The turbine is 4 to 15 % of a floater's weight.

@@ -16,6 +16,7 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.runs import Plan, record, run_all, write_runs
 from fowtio.progress import log
 from fowtio.study.study_file import Study
+from validation.tools.reference_runs import stored_plan
 from validation.tools.scorecard.references import (
     REMADE,
     fingerprint,
@@ -40,7 +41,7 @@ def reference_plan(floater: str, case: LoadCase, stored: int, seeds: int) -> Pla
     with wind speed, so the shorter records lack less than 1.5 % of the variance of the model's
     wind.
     """
-    return Plan(
+    return stored_plan(
         seeds=seeds - stored,
         first_seed=100 * (zlib.crc32(f"{floater}/{case.name}".encode()) % 10_000) + 1 + stored,
         duration=1800.0 if case.wind_speed < 12 else 1200.0 if case.wind_speed < 30 else 900.0,
