@@ -79,7 +79,7 @@ DURATION = 3600.0  # s
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
 MIN_PERIODS = 20.0  # of a resonance with 8 % damping give ten independent values of its σ
-GRID_MEMORY = 3.2e9  # bytes that the wave kinematics of one run may take
+GRID_MEMORY = 6e9  # bytes that the wave kinematics of one run may take
 _ENDED = "terminated normally"
 
 

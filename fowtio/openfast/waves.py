@@ -21,7 +21,7 @@ _WAVE_STEP = 0.25  # s; the longest that replaces the deck's WaveDT
 _FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
 _CUT_OFF_OVER_PEAK = 2.5  # higher frequencies have at most 3.2 % of a sea's variance
 _POINTS_PER_WAVE = 5  # the cubic interpolation needs four, also on the flank of the resonance
-_BYTES_PER_SAMPLE = 32  # eight single-precision fields at each point of the grid
+_BYTES_PER_SAMPLE = 83  # per point and instant; the measured peak of OpenFAST 5.0 as it starts
 _WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
 _SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
 

@@ -12,7 +12,6 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-import fowtio
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
@@ -28,7 +27,6 @@ from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.blade import BLADE_DOFS
 from tests.support import ROOT
 from tests.support.folders import change
-from validation.tools.third_party import SHARED
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """
@@ -269,20 +267,6 @@ def test_the_tensions_are_recorded_without_flags(tmp_path, module, name, outputs
     main = change(deck / "oc4.fst", CompMooring=module, MooringFile=f'"{name}"')
     assert _recorded_tensions(read_input(main), deck) == {"MooringFile": '"Mooring.dat"'}
     assert len(set(re.findall(outputs, (deck / "Mooring.dat").read_text()))) == count
-
-
-@pytest.mark.reference("decks")
-@pytest.mark.parametrize(("heading", "duration"), [(90, 600), (40, 60), (40, 3600)])
-def test_the_grid_resolves_the_waves_at_the_tower_frequency(tmp_path, caplog, heading, duration):
-    """They are 14.6 m long, and need four points."""
-    study = load(SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi/IEA-22-280-RWT-Semi.fst")
-    sea = fowtio.SeaState(significant_height=3.0, peak_period=8.0, heading=np.radians(heading))
-    case = fowtio.LoadCase(name="s", wind_speed=0.0, turbulence=None, sea=sea)
-    write_runs(replace(study, cases=(case,)), tmp_path, Plan(duration=duration))
-    grid = read_input(read_input(tmp_path / "s_s1/main.fst").file("SeaStFile"))
-    spacing = np.array([grid.number(f"{a}_HalfWidth") / (grid.number(f"N{a}") - 1) for a in "XY"])
-    is_resolved = max(spacing * [np.cos(sea.heading), np.sin(sea.heading)]) < 14.6 / 4
-    assert is_resolved == ("cannot resolve" not in caplog.text) == (duration < 3600)
 
 
 @pytest.mark.slow

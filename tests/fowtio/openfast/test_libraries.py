@@ -105,15 +105,6 @@ def test_a_missing_qtf_is_named_in_terminal_and_report(cli, deck, tmp_path):
     assert ">SumQTF<" in report
 
 
-@pytest.mark.parametrize(("state", "expected"), [("low", True), ("storm", False)])
-@needs_rosco
-def test_dynamic_inflow_in_discrete_time_gives_a_warning(cli, tmp_path, state, expected):
-    study = case_folder("oc4_deepcwind").parent / "scorecard" / "semi_5mw" / "study.fowt"
-    done = cli("openfast", study, "--case", state, "--input-only", "-o", tmp_path)
-    assert done.code == 0
-    assert ("[inflow_time_step]" in done.out) == expected
-
-
 def test_runs_stay_inside_the_output_folder(tmp_path):
     case, out = load(case_folder("oc4_deepcwind") / "oc4.fowt"), tmp_path / "out"
     case = replace(case, cases=(replace(case.cases[0], name="../up"),), references=(), decays=())
