@@ -16,6 +16,7 @@ from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, joined, marked
 from fowtio.results.explorer.page import write_explorer
 from fowtio.results.farm import FarmResults, run_farm
+from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
 from fowtio.results.study_results import StudyResults, run_study
@@ -117,15 +118,19 @@ def _farm_figures(document: Document) -> list[Table]:
     return [b for b in document.summary if isinstance(b, Table) and b.name == "farm_summary"]
 
 
-def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) -> Document:
-    """Return alerts and files of each study, and the key figures of all in one table."""
-    # `marked` flags the rows of each study's key figures that its alerts concern.
+def _of_all_studies(documents: Mapping[str, Document], name: str, title: str) -> list[Table]:
+    """Return the tables of a name as one, in which the rows that alerts concern are marked."""
     tables = [
         (label, marked(block, document.alerts))
         for label, document in documents.items()
         for block in document.summary
-        if isinstance(block, Table) and block.name == "summary"
+        if isinstance(block, Table) and block.name == name
     ]
+    return [joined(name, title, "Study", tables)] if tables else []
+
+
+def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) -> Document:
+    """Return alerts and files of each study, and the key figures of all in one table."""
     errors = [*errors, *(document.error for document in documents.values() if document.error)]
     folders = [str(document.data["folder"]) for document in documents.values() if document.files]
     return Document(
@@ -133,7 +138,12 @@ def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) 
             Document(title=f"{label}: {d.title}", alerts=d.alerts, summary=_farm_figures(d))
             for label, d in documents.items()
         ],
-        summary=[joined("summary", "Key figures", "Study", tables)] if tables else [],
+        summary=[
+            *_of_all_studies(documents, "summary", "Key figures"),
+            *_of_all_studies(
+                documents, OMITTED_PHYSICS, "Expected maxima with the omitted physics"
+            ),
+        ],
         closing=[Verbatim(f"next: fowtio compare {' '.join(folders)}")] if len(folders) > 1 else [],
         data={
             "studies": documents,

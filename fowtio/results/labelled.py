@@ -83,18 +83,22 @@ class Labelled:
         """Return transfer functions, spectra and statistics, with the names of results.nc."""
         raise NotImplementedError
 
+    def _solved(self) -> xr.Dataset:
+        """Return the part of `to_xarray` that needs no further analysis."""
+        return self.to_xarray()
+
     @cached_property
     def rao(self) -> xr.DataArray:
         """Complex RAOs over `channel`, `heading` [deg] and `frequency` [Hz].
 
         They are in the `unit` of each channel per metre of wave amplitude.
         """
-        return self.to_xarray().rao.transpose(..., "channel", "heading", "frequency")
+        return self._solved().rao.transpose(..., "channel", "heading", "frequency")
 
     @cached_property
     def psd(self) -> xr.DataArray:
         """One-sided PSDs over `channel` and `frequency` [Hz], in `unit` squared per Hz."""
-        return self.to_xarray().psd.transpose(..., "channel", "frequency")
+        return self._solved().psd.transpose(..., "channel", "frequency")
 
 
 @dataclass(frozen=True, kw_only=True)

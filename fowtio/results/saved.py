@@ -16,6 +16,7 @@ from fowtio.formats.results import read_results
 from fowtio.lazy import pd, xr
 from fowtio.results.charts import Curves
 from fowtio.results.labelled import NO_TURBULENCE, Labelled, Plots, heading_styles
+from fowtio.results.omitted_physics import OmittedPhysics
 from fowtio.results.tables import strongest_headings
 from model.catalogue import channel_index
 from model.loads.statistics import ChannelStatistics
@@ -74,6 +75,13 @@ class SavedResults(Labelled):
     def statistics(self) -> Mapping[str, ChannelStatistics]:
         """The statistics by channel, as in `statistics["TwrBsMyt"].std`."""
         return _StatisticsByChannel(self.data)
+
+    @property
+    def omitted_physics(self) -> tuple[OmittedPhysics, ...]:
+        """As in `StudyResults`, for the load cases of this result; empty in a file of 1.0.0."""
+        stored = json.loads(self.data.attrs.get("omitted_physics", "[]"))
+        storms = (OmittedPhysics(**_with_tuples(values)) for values in stored)
+        return tuple(storm for storm in storms if storm.case in self.case_names)
 
     def to_xarray(self) -> xr.Dataset:
         """Return everything in the file, in SI units."""
@@ -136,14 +144,12 @@ def _alerts(data: xr.Dataset) -> tuple[Alert, ...]:
     if "alerts" not in data.attrs:
         lines = (line.partition(": ") for line in data.attrs.get("notes", "").splitlines())
         return tuple(Alert(severity=rank, code="", message=text) for rank, _, text in lines)
-    return tuple(map(_alert, json.loads(data.attrs["alerts"])))
+    return tuple(Alert(**_with_tuples(values)) for values in json.loads(data.attrs["alerts"]))
 
 
-def _alert(values: dict[str, Any]) -> Alert:
-    tuples: dict[str, Any] = {
-        key: tuple(value) for key, value in values.items() if isinstance(value, list)
-    }
-    return Alert(**values | tuples)
+def _with_tuples(values: dict[str, Any]) -> dict[str, Any]:
+    """Return the fields of a JSON object with tuples in place of lists."""
+    return {key: tuple(item) if isinstance(item, list) else item for key, item in values.items()}
 
 
 def _without_padding(case: xr.Dataset) -> xr.Dataset:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, fields, replace
 from numbers import Real
@@ -25,6 +26,7 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.lazy import pd, xr
 from fowtio.progress import Progress, entry_point
 from fowtio.report.html import alerts_html
+from fowtio.report.serialise import plain
 from fowtio.results import tables
 from fowtio.results.checks import loads_alerts, operating_point_alerts
 from fowtio.results.dataset import case_dataset, study_dataset
@@ -36,11 +38,18 @@ from fowtio.results.labelled import (
     plots_of,
     statistics_frame,
 )
-from fowtio.results.omitted_physics import omitted_physics_alerts
+from fowtio.results.omitted_physics import (
+    OmittedPhysics,
+    governing_storms,
+    measure_omitted_physics,
+    omitted_physics_alerts,
+    omitted_physics_table,
+)
 from fowtio.results.simulation import simulated_series
 from fowtio.study.building.model import build as read_model
 from fowtio.study.study_file import Study, load
 from model.dynamics.settings import Settings
+from model.reuse import cached_property
 
 
 class LabelledResult(LoadCaseResult, Labelled):
@@ -70,6 +79,15 @@ class LabelledResult(LoadCaseResult, Labelled):
     def plot(self) -> Plots:
         """Figures of the result: `plot.rao()` and `plot.psd()`."""
         return plots_of([self])
+
+    @cached_property
+    def omitted_physics(self) -> OmittedPhysics | None:
+        """The largest tension and offset without and with line dynamics and wave drift.
+
+        The first use solves the load case again. The value is None if the input omits neither, or
+        the load case has no mooring lines or no natural, irregular sea.
+        """
+        return measure_omitted_physics(self)
 
     def to_xarray(self) -> xr.Dataset:
         """Return transfer functions, spectra and statistics, with the names of results.nc."""
@@ -142,6 +160,16 @@ class StudyResults(Results, Labelled):
         """Figures of the results: `plot.rao()` and `plot.psd()`."""
         return plots_of(self.case_results)
 
+    @property
+    def omitted_physics(self) -> tuple[OmittedPhysics, ...]:
+        """The largest tension and offset without and with line dynamics and wave drift.
+
+        If the input omits these, the first use solves up to three severe seas again: the highest,
+        and those with the largest tension and the largest offset.
+        """
+        valid = [item for item in self.case_results if not has_errors(self.alerts, item.case.name)]
+        return tuple(filter(None, (item.omitted_physics for item in governing_storms(valid))))
+
     def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
         """Return the statistics in SI units by `case` and `channel`, optionally with resultants.
 
@@ -167,13 +195,20 @@ class StudyResults(Results, Labelled):
         """Return everything that the file results.nc holds, in SI units.
 
         These are transfer functions, spectra and statistics of the load cases, natural modes,
-        matrices, hydrodynamic coefficients and moorings. The attributes hold the settings.
+        matrices, hydrodynamic coefficients and moorings. The attributes hold the settings, the
+        alerts and `omitted_physics`.
         """
+        storms = json.dumps(plain(self.omitted_physics))
+        return self._solved().assign_attrs(omitted_physics=storms)
+
+    def _solved(self) -> xr.Dataset:
+        """Return `to_xarray` without `omitted_physics`, so that no load case is solved again."""
         return study_dataset(self, self.case_results, self.alerts)
 
     def _repr_html_(self) -> str:
         summary = [tables.summary(self.case_results)] if self.case_results else []
-        shown = [tables.periods_by_point(self), *summary]
+        storms = omitted_physics_table(self.omitted_physics)
+        shown = filter(None, [tables.periods_by_point(self), *summary, storms])
         return "\n".join([alerts_html(self.alerts), *(table._repr_html_() for table in shown)])
 
 
@@ -188,7 +223,7 @@ def analyse(
     """Solve each load case about its own operating point, and check the results.
 
     A result depends only on the model, its load case and the settings. Every load case has a
-    result, even an implausible one, so read the `alerts`.
+    result, even an implausible one, so read the `alerts`. In a storm, also read `omitted_physics`.
 
     Parameters
     ----------
@@ -266,7 +301,8 @@ def run_study(study: Study | str | Path, *, progress: Progress | None = None) ->
     valid = tuple(
         item for item in results.case_results if not has_errors(results.alerts, item.case.name)
     )
-    alerts = tuple(by_severity([*results.alerts, *omitted_physics_alerts(valid)]))
+    too_low = omitted_physics_alerts(results, results.omitted_physics)
+    alerts = tuple(by_severity([*results.alerts, *too_low]))
     return replace(results, case_results=valid, alerts=alerts)
 
 

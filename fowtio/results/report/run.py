@@ -35,7 +35,12 @@ from fowtio.report.quantities import display_unit, dof_label, dof_list
 from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command, turbine_statement
-from fowtio.results.omitted_physics import OMITTED_PHYSICS
+from fowtio.results.omitted_physics import (
+    OMITTED_PHYSICS,
+    largest_offset,
+    largest_tension,
+    omitted_physics_table,
+)
 from fowtio.results.report.check_and_modes import mode_data, study_path, turbine_data
 from fowtio.results.report.members import (
     MemberCheck,
@@ -135,12 +140,14 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     loads = results.case_results
     source = source_of(results.model)
     names = origin(results.model)
+    storms = omitted_physics_table(results.omitted_physics)
     document = Document(
         title=names["title"],
         alerts=results.alerts,
         summary=[
             tables.periods_by_point(results),
             _key_figures(results) if loads else None,
+            storms,
             cable_table(loads),
         ],
         data=_data(results),
@@ -151,6 +158,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
 
     members = _member_checks(results)
     sections = _sections(results, members)
+    overview = _key_figures(results), storms, tables.main_loads(loads), tables.conditions(results)
     return replace(
         document,
         details=[tables.main_loads(loads), *(b for section in sections for b in section.content)],
@@ -161,8 +169,12 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
             opening=[Figures(group="system")],
-            cards=[*_mode_cards(results), *_extreme_cards(results)],
-            tables=(_key_figures(results), tables.main_loads(loads), tables.conditions(results)),
+            cards=[
+                *_mode_cards(results),
+                *_extreme_cards(results),
+                *_omitted_physics_cards(results),
+            ],
+            tables=tuple(filter(None, overview)),
             inputs=input_files(results.model),
             command=repeat_command(results),
         ),
@@ -323,6 +335,27 @@ def _extreme_cards(results: StudyResults) -> list[Card]:
     return cards
 
 
+def _omitted_physics_cards(results: StudyResults) -> Iterator[Card]:
+    """Yield the largest offset and tension with the omitted physics, if they exceed all others."""
+    if not (storms := results.omitted_physics):
+        return
+
+    def card(name: str, case: str, full: float, stated: float, unit: str, decimals: int) -> Card:
+        return Card(
+            label=f"Maximum {name} with {storms[0].label}",
+            value=f"{number(full, unit, decimals)} {unit}",
+            note=f"{case}; {number(stated, unit, decimals)} {unit} without",
+        )
+
+    far = max(storms, key=lambda storm: storm.offset_with_physics)
+    if far.offset_with_physics > max(map(largest_offset, results)):
+        yield card("offset", far.case, far.offset_with_physics, far.offset, "m", 1)
+    taut = max(storms, key=lambda storm: storm.tension_with_physics)
+    if taut.tension_with_physics > max(map(largest_tension, results)):
+        full, stated = taut.tension_with_physics / 1e3, taut.tension / 1e3
+        yield card("tension", taut.case, full, stated, "kN", 0)
+
+
 def _reservations(
     results: StudyResults, case: str, channel: str, rivals: Sequence[str]
 ) -> Iterator[str]:
@@ -388,6 +421,7 @@ def _data(results: StudyResults) -> dict:
         "settings": results.settings,
         "turbine": turbine_data(results.model),
         "states": cases,
+        "omitted_physics": results.omitted_physics,
         "modes": mode_data(results.points[0]),
         "notes": notes_of(results.alerts),
     }
@@ -402,6 +436,7 @@ def _data(results: StudyResults) -> dict:
         "mooring.stiffness": "N/m, N, N m",
         "mooring.fairlead_tension": "N",
         "mooring.anchor_tension": "N",
+        "omitted_physics": {"tension": "N", "offset": "m"},
         "wind_speed": "m/s",
         "zero_crossing_period": "s",
         "statistics": dict(zip(channels.names, channels.units, strict=True)),

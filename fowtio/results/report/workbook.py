@@ -15,6 +15,7 @@ from fowtio.report.workbook import Numbers
 from fowtio.results import tables
 from fowtio.results.dataset import CONVENTIONS
 from fowtio.results.inputs import origin, repeat_command
+from fowtio.results.omitted_physics import omitted_physics_table
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import (
     cable_table,
@@ -41,6 +42,7 @@ def workbook_sheets(
     loads = results.case_results
     contents: dict[str, Table | Numbers | None] = {
         "Summary": tables.summary(loads),
+        "Omitted physics": omitted_physics_table(results.omitted_physics),
         "Load cases": tables.conditions(results),
         "Natural periods": tables.natural_periods(results),
         "Damping with drag": tables.damping_with_drag(loads),

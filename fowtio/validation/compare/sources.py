@@ -20,6 +20,7 @@ from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, re
 from fowtio.lazy import xr
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
+from fowtio.results.dataset import study_dataset
 from fowtio.results.study_results import StudyResults, run_study
 from fowtio.study.references import Reference
 from fowtio.study.study_file import load
@@ -148,7 +149,8 @@ def read_source(
         The file cannot be read or holds no results.
     """
     if isinstance(path, StudyResults):
-        return _of_results(path.to_xarray(), label, Path(label), "results in memory")
+        dataset = study_dataset(path, path.case_results, path.alerts)  # solves nothing again
+        return _of_results(dataset, label, Path(label), "results in memory")
     path = Path(path)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         with prefixed(label):

@@ -8,11 +8,15 @@ import pytest
 
 import fowtio
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import steady_case
+from fowtio.report.folder import write_document
+from fowtio.report.serialise import plain
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
 from fowtio.results.tables import conditions
 from fowtio.study.design_physics import with_design_physics
+from model.loads.resultants import OFFSET
 from validation.tools.third_party import SHARED
 
 
@@ -32,17 +36,64 @@ def test_a_storm_is_marked_until_the_advised_lines_are_added(oc4_folder, tmp_pat
 
     advised, alerts = run(9, re.findall("'(.*?)'", alert.remedy))
     assert not alerts
-    stated = "".join(re.search(r"tension rises from .+? to (.+?) kN", alert.message)[1].split())
-    assert 1e3 * float(stated) == pytest.approx(advised[0].largest["T[2]"], rel=5e-3)  # 3 digits
+    assert not advised.omitted_physics
+    (storm,) = results.omitted_physics
+    assert (storm.case, storm.physics) == ("sea", ("line dynamics", "wave drift"))
+    for channel, stated, full in (
+        ("T[2]", storm.tension, storm.tension_with_physics),
+        (OFFSET, storm.offset, storm.offset_with_physics),
+    ):
+        assert stated == results[0].largest[channel]
+        assert full == pytest.approx(advised[0].largest[channel], rel=5e-3)
+
+
+@pytest.mark.extended
+def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
+    oc4, tmp_path, monkeypatch
+):
+    solved = []
+
+    def counted(points):
+        solved.extend(case.name for case in points.cases)
+        return solve_cases(points)
+
+    monkeypatch.setattr("fowtio.results.omitted_physics.solve_cases", counted)
+    calm = steady_case(0.0)
+    seas = {"mild": (1.0, 9.0), "storm": (9.0, 13.0)}
+    cases = [
+        replace(calm, name=name, sea=fowtio.SeaState(significant_height=hs, peak_period=tp))
+        for name, (hs, tp) in seas.items()
+    ]
+    results = fowtio.analyse(oc4.model, cases)
+    assert results.rao.size
+    assert not solved
+
+    (storm,) = results.omitted_physics
+    document = run_document(results)
+    write_document(document, tmp_path, figures=False)
+    assert solved == ["storm"]
+    row = ("storm", storm.tension / 1e3, storm.tension_with_physics / 1e3)
+    row += (storm.offset, storm.offset_with_physics)
+    for blocks in (document.summary, document.cover.tables):
+        assert [b.rows for b in blocks if b and b.name == OMITTED_PHYSICS] == [(row,)]
+    assert dict(document.sheets)["Omitted physics"][0].rows == (row,)
+    assert re.sub(r"\D", "", document.cover.cards[-1].value) == f"{row[2]:.0f}"
+    assert plain(document.data["omitted_physics"]) == [plain(storm)]
+
+    saved = fowtio.load_results(tmp_path)
+    assert saved.omitted_physics == saved["storm"].omitted_physics == (storm,)
+    assert not saved["mild"].omitted_physics
+    del saved.data.attrs["omitted_physics"]  # as in a file of 1.0.0
+    assert not saved.omitted_physics
 
 
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("rows", "governing"),
     [
-        ("steep jonswap 4.9 8 0\n", "steep"),
+        ("steep jonswap 4.9 8 0\n", ("steep",)),
         # The current gives the larger quasi-static tension.
-        ("storm jonswap 10 14 0\nswell jonswap 5 18 1.1\n", "storm"),
+        ("storm jonswap 10 14 0\nswell jonswap 5 18 1.1\n", ("storm", "swell")),
     ],
 )
 def test_the_governing_severe_sea_is_named(oc4_folder, tmp_path, rows, governing):
@@ -51,7 +102,7 @@ def test_the_governing_severe_sea_is_named(oc4_folder, tmp_path, rows, governing
         f"--- LOAD CASES ---\nName Spectrum Hs Tp Current\n{rows}"
     )
     alerts = fowtio.run_study(tmp_path / "study.fowt").alerts
-    assert [alert.states for alert in alerts if alert.code == OMITTED_PHYSICS] == [(governing,)]
+    assert [alert.states for alert in alerts if alert.code == OMITTED_PHYSICS] == [governing]
 
 
 @pytest.fixture
@@ -72,7 +123,8 @@ def run_seas(oc4_folder, tmp_path):
 def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(run_seas):
     """The current has the largest quasi-static tension, and the flood has no valid result."""
     results = run_seas("storm jonswap 10 14 0\ncurrent jonswap 1 8 1.4\nflood jonswap 60 17 0\n")
-    *_, tension = run_document(results).cover.cards
+    cards = run_document(results).cover.cards
+    (tension,) = (card for card in cards if card.label == "Expected maximum tension")
     assert tension.note.split("; ") == [
         "line 2, current",
         "may be higher in storm, see the warning",
