@@ -87,7 +87,7 @@ def written(tmp_path_factory):
     """
     folder = tmp_path_factory.mktemp("runs")
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
-    plan = Plan(cases=("storm", "operating"), seeds=2, duration=1000.0, transient=200.0)
+    plan = Plan(cases=("storm", "operating"), seeds=2, duration=900.0, transient=200.0)
     return folder, *write_runs(case, folder, plan)
 
 
@@ -109,7 +109,7 @@ def test_the_cut_off_keeps_the_variance_of_a_short_sea(tmp_path):
     storm = next(case for case in study.cases if case.name == "storm")
     short = replace(storm, sea=replace(storm.sea, significant_height=0.5, peak_period=3.0))
     study = replace(study, cases=(short,))
-    _, (run,) = write_runs(study, tmp_path, Plan(seeds=1))
+    _, (run,) = write_runs(study, tmp_path, Plan(duration=600.0))
     sea = read_deck(tmp_path / run.name / "main.fst").sea.input
     highest = min(sea.number("WvHiCOff"), np.pi / sea.number("WaveDT"))
     # This is the share of the Pierson-Moskowitz spectrum below the cut-off, in closed form.
@@ -150,7 +150,7 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
             mooring_state(deck.mooring, np.zeros(6)).force,
             mooring_state(own.mooring, np.zeros(6)).force,
         )
-        assert read_input(deck.path).number("TMax") == 1200
+        assert read_input(deck.path).number("TMax") == 1100
         steps = read_input(deck.path).number("DT_Out") / read_input(deck.path).number("DT")
         assert steps == pytest.approx(round(steps))  # else OpenFAST refuses
     assert deck.aerodynamics
@@ -210,7 +210,7 @@ def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
 def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     folder, case, _ = written
     (record := folder / "storm_s1.outb").write_bytes(b"an hour")
-    plan = Plan(cases=("storm",), duration=1000.0, transient=200.0)
+    plan = Plan(cases=("storm",), duration=900.0, transient=200.0)
     write_runs(case, folder, plan)
     assert record.read_bytes() == b"an hour"
     with pytest.raises(ModelError, match="other input"):
