@@ -22,7 +22,7 @@ from fowtio.analysis.load_case_points import (
     assemble_model,
     named_case,
 )
-from fowtio.analysis.model import ALL_DOFS
+from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity, wind_grid
 from fowtio.atomic import copy_path, move_file, path_inside, program_log, work_folder, write_file
 from fowtio.errors import ModelError
@@ -73,6 +73,7 @@ from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.validation.replay.transfer import slowest_period
 from model.environment.wind_grid import CLEARANCE
+from model.turbine.control.fixed_speed import FixedSpeed
 from model.values import differences
 
 DURATION = 3600.0  # s
@@ -207,7 +208,7 @@ def _planned_runs(
     # An event in steady wind changes the time constant of the wake, which DBEMT_Mod 2 follows.
     is_stationary = run.event is None or run.intensity > 0
     if plan.continuous_inflow and is_stationary and case.wind_speed and not case.parked:
-        pitch = mean_pitch(point, held_pitch(source.study, deck, case, point))
+        pitch = mean_pitch(point, held_pitch(operating_points.model, deck, case, point))
         run = replace(run, inflow_time=inflow_time(deck, point, pitch))
 
     parts = 1
@@ -361,7 +362,7 @@ def _write_run(
     operating = run.keeps_turbine or point.controlled is not None
     controller = _controller(source.deck, operating, plan, folder)
     if not has_record or not (run_folder / MAIN).exists():
-        pitch = held_pitch(source.study, deck, run.case, point)
+        pitch = held_pitch(operating_points.model, deck, run.case, point)
         hydrodyn = _member_drift(operating_points, source, run.case, run_folder)
         write_input(run, deck, point, pitch, run_folder, controller, hydrodyn)
         write_file(run_folder / "description.txt", description)
@@ -701,7 +702,7 @@ def _description(run: Run, deck: Deck) -> str:
     )
 
 
-def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
+def held_pitch(model: Model, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
     """Return the blade pitch [rad] that a run holds unless a controller sets it.
 
     A parked load case states its pitch. A fixed-speed deck has the one that it holds, unless the
@@ -710,11 +711,12 @@ def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) 
     """
     if case.parked is not None:
         return case.parked.blade_pitch
-    if deck.condition.state == "fixed speed" and not (study.linearisations or study.rotor):
-        return deck.condition.held_pitch or 0.0
+    if isinstance(model.controller, FixedSpeed):
+        return model.controller.pitch_at(case.wind_speed)
     if case.wind_speed == 0 or point.controlled is not None:
         return deck.elastodyn.blade_pitch
-    for entry in study.linearisations:
+    source = source_of(model)
+    for entry in source.study.linearisations if source else ():
         if abs(entry.wind_speed - case.wind_speed) < SAME_SPEED:
             return read_deck(entry.deck or deck.path).elastodyn.blade_pitch
     raise ModelError(

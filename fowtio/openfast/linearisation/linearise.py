@@ -341,7 +341,7 @@ def _start(
     case = steady_case(0.0 if request.rotor else request.wind_speed)
     try:
         (point,) = assemble_model(model, [case], study.settings).points
-        pitch = runs.held_pitch(study, deck, case, point)
+        pitch = runs.held_pitch(model, deck, case, point)
     except ModelError as error:
         hint = ""
         if case.wind_speed:

@@ -49,10 +49,15 @@ class FixedSpeed(RotorSchedule):
             minimum_pitch=tuple(control.minimum_pitch.tolist()),
         )
 
+    def pitch_at(self, wind_speed: float) -> float:
+        """Return the blade pitch [rad] at a wind speed [m/s]."""
+        assert self.fine_pitch is not None
+        if not self.minimum_wind:
+            return self.fine_pitch
+        lowest = float(np.interp(wind_speed, self.minimum_wind, self.minimum_pitch))
+        return max(self.fine_pitch, lowest)
+
     def point(self, rotor: RotorPerformance, wind_speed: float) -> RotorDerivatives:
         """Return the operating point at a wind speed [m/s]; raise ValueError outside the table."""
-        assert self.fine_pitch is not None
-        pitch = self.fine_pitch
-        if self.minimum_wind:
-            pitch = max(pitch, float(np.interp(wind_speed, self.minimum_wind, self.minimum_pitch)))
-        return RotorSchedule.point(replace(self, fine_pitch=pitch), rotor, wind_speed)
+        at_wind = replace(self, fine_pitch=self.pitch_at(wind_speed))
+        return RotorSchedule.point(at_wind, rotor, wind_speed)
