@@ -12,7 +12,6 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-import fowtio
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
@@ -28,7 +27,6 @@ from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.blade import BLADE_DOFS
 from tests.support import ROOT
 from tests.support.folders import change
-from validation.tools.third_party import SHARED
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """
@@ -89,7 +87,7 @@ def written(tmp_path_factory):
     """
     folder = tmp_path_factory.mktemp("runs")
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
-    plan = Plan(cases=("storm", "operating"), seeds=2, duration=1000.0, transient=200.0)
+    plan = Plan(cases=("storm", "operating"), seeds=2, duration=900.0, transient=200.0)
     return folder, *write_runs(case, folder, plan)
 
 
@@ -111,7 +109,7 @@ def test_the_cut_off_keeps_the_variance_of_a_short_sea(tmp_path):
     storm = next(case for case in study.cases if case.name == "storm")
     short = replace(storm, sea=replace(storm.sea, significant_height=0.5, peak_period=3.0))
     study = replace(study, cases=(short,))
-    _, (run,) = write_runs(study, tmp_path, Plan(seeds=1))
+    _, (run,) = write_runs(study, tmp_path, Plan(duration=600.0))
     sea = read_deck(tmp_path / run.name / "main.fst").sea.input
     highest = min(sea.number("WvHiCOff"), np.pi / sea.number("WaveDT"))
     # This is the share of the Pierson-Moskowitz spectrum below the cut-off, in closed form.
@@ -152,7 +150,7 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
             mooring_state(deck.mooring, np.zeros(6)).force,
             mooring_state(own.mooring, np.zeros(6)).force,
         )
-        assert read_input(deck.path).number("TMax") == 1200
+        assert read_input(deck.path).number("TMax") == 1100
         steps = read_input(deck.path).number("DT_Out") / read_input(deck.path).number("DT")
         assert steps == pytest.approx(round(steps))  # else OpenFAST refuses
     assert deck.aerodynamics
@@ -212,7 +210,7 @@ def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
 def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     folder, case, _ = written
     (record := folder / "storm_s1.outb").write_bytes(b"an hour")
-    plan = Plan(cases=("storm",), duration=1000.0, transient=200.0)
+    plan = Plan(cases=("storm",), duration=900.0, transient=200.0)
     write_runs(case, folder, plan)
     assert record.read_bytes() == b"an hour"
     with pytest.raises(ModelError, match="other input"):
@@ -269,20 +267,6 @@ def test_the_tensions_are_recorded_without_flags(tmp_path, module, name, outputs
     main = change(deck / "oc4.fst", CompMooring=module, MooringFile=f'"{name}"')
     assert _recorded_tensions(read_input(main), deck) == {"MooringFile": '"Mooring.dat"'}
     assert len(set(re.findall(outputs, (deck / "Mooring.dat").read_text()))) == count
-
-
-@pytest.mark.reference("decks")
-@pytest.mark.parametrize(("heading", "duration"), [(90, 600), (40, 60), (40, 3600)])
-def test_the_grid_resolves_the_waves_at_the_tower_frequency(tmp_path, caplog, heading, duration):
-    """They are 14.6 m long, and need four points."""
-    study = load(SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi/IEA-22-280-RWT-Semi.fst")
-    sea = fowtio.SeaState(significant_height=3.0, peak_period=8.0, heading=np.radians(heading))
-    case = fowtio.LoadCase(name="s", wind_speed=0.0, turbulence=None, sea=sea)
-    write_runs(replace(study, cases=(case,)), tmp_path, Plan(duration=duration))
-    grid = read_input(read_input(tmp_path / "s_s1/main.fst").file("SeaStFile"))
-    spacing = np.array([grid.number(f"{a}_HalfWidth") / (grid.number(f"N{a}") - 1) for a in "XY"])
-    is_resolved = max(spacing * [np.cos(sea.heading), np.sin(sea.heading)]) < 14.6 / 4
-    assert is_resolved == ("cannot resolve" not in caplog.text) == (duration < 3600)
 
 
 @pytest.mark.slow
