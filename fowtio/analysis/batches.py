@@ -52,7 +52,7 @@ def batches(points: OperatingPoints) -> Iterator[Batch]:
     model, settings = points.model, points.settings
     for point, cases in points.cases_by_point.items():
         groups = defaultdict(list)
-        rotors = rotor_simulations(model, point, cases, settings)
+        rotors = rotor_simulations(model, point, cases, settings, tangent=points.tangent_rotor)
         for case, rotor in zip(cases, rotors, strict=True):
             # A QTF that is computed from the members depends on the motions in a reference sea.
             qtf_sea = model.drift_members and reference_sea(case.seas, model.hydro)

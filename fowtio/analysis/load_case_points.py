@@ -24,12 +24,16 @@ class OperatingPoints:
     ----------
     points : tuple of OperatingPoint
         One for each operating condition among the load cases, in ascending order of wind speed.
+    tangent_rotor : bool
+        Whether a rotor in steady wind keeps its tangent even near a switch of the controller, as
+        a state space with control inputs needs.
     """
 
     model: Model
     settings: Settings
     cases: tuple[LoadCase, ...]
     points: tuple[OperatingPoint, ...]
+    tangent_rotor: bool = False
 
     __repr__ = brief_repr
 
@@ -65,6 +69,7 @@ class OperatingPoints:
             settings=self.settings,
             cases=tuple(cases),
             points=tuple(sorted(points, key=lambda point: point.wind_speed)),
+            tangent_rotor=self.tangent_rotor,
         )
 
     def named_case(self, name: str) -> LoadCase:

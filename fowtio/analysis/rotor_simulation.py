@@ -3,6 +3,9 @@
 Waves act on the rotor through the velocity of the hub. Its standard deviation is divided into
 levels, and the load cases of one level share a long-crested JONSWAP sea that moves the hub as much.
 The rule uses the operating point and the sea of one load case only.
+
+In steady wind, the tangent of the rotor suffices unless the waves take the controller across a
+switch. The rotor is then simulated in the sea of the load case itself.
 """
 
 from __future__ import annotations
@@ -22,6 +25,7 @@ from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import log
+from model import fourier
 from model.catalogue import STEEL_EXPONENT
 from model.dynamics.excitation import calm, wave_headings
 from model.dynamics.settings import Settings
@@ -33,10 +37,17 @@ from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
 from model.mooring.channels import is_tension
 from model.reuse import read_only
-from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
+from model.system.closed_loop import (
+    RotorSimulation,
+    replicates,
+    simulated_part,
+    solve_closed_loop,
+    summarise,
+)
 from model.system.response import Response, solve
-from model.turbine.control.closed_loop import Sample
-from model.turbine.control.response import RotorResponse
+from model.turbine.control.closed_loop import Sample, tangent_error
+from model.turbine.control.records import STEP, STEPS, RandomRecords
+from model.turbine.control.response import NACELLE_VELOCITY, RotorResponse
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
 # prints the error that follows.
@@ -44,6 +55,9 @@ _OF_TIP_SPEED, _OF_TURBULENCE = 0.005, 0.4
 # Peak periods over 2π/sqrt(g/L), which is 10 s for OC4. The two lowest levels prefer the first.
 _PERIODS = (1.0, 0.65, 1.4)
 _MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the lowest level
+# Of σ, the error of the tangent above which the rotor is simulated in steady wind. Most of it is
+# uncorrelated with the waves, and then changes σ by half its square.
+_TANGENT_TOLERANCE = 0.2
 
 
 class _HubVelocity(NamedTuple):
@@ -54,7 +68,7 @@ class _HubVelocity(NamedTuple):
 
 @dataclass(frozen=True, eq=False)
 class RotorSimulator:
-    """Simulates the rotor of an operating point in turbulence, once per reference sea.
+    """Simulates the rotor of an operating point, once per reference sea.
 
     The frequencies omega (n,) [rad/s] must not depend on a load case.
     """
@@ -64,13 +78,16 @@ class RotorSimulator:
     controlled: ControlledPoint
     omega: np.ndarray
     settings: Settings
-    _hub_gains: dict[tuple[float, ...], np.ndarray] = field(default_factory=dict)
+    _nacelle_raos: dict[tuple[float, ...], np.ndarray] = field(default_factory=dict)
 
-    def shared(self, seas: Sequence[SeaState]) -> RotorSimulation:
+    def shared(self, seas: Sequence[SeaState]) -> RotorSimulation | None:
         """Return the simulation in the `reference_sea`, which load cases with similar seas share.
 
-        Seas that have no reference sea are simulated themselves.
+        Seas that have no reference sea are simulated themselves. So are those in a steady wind,
+        unless the tangent of the rotor holds in them, which gives None.
         """
+        if not self.controlled.wind_std:
+            return self.simulate(seas) if self.tangent_error(seas) > _TANGENT_TOLERANCE else None
         sea = self.reference_sea(seas)
         if sea is None:
             return self.simulate(seas)
@@ -119,28 +136,46 @@ class RotorSimulator:
                 return replace(sea, significant_height=height)
         return None
 
-    def _hub_velocity(self, seas: Sequence[SeaState]) -> _HubVelocity:
-        """Return the statistics of the hub velocity along the shaft that the seas cause.
-
-        The RAO is that of small waves without drag and line dynamics, so that all seas of equal
-        headings share it.
-        """
+    def tangent_error(self, seas: Sequence[SeaState]) -> float:
+        """Return the relative error of the rotor's tangent in one record of seas in steady wind."""
         headings = tuple(wave_headings(seas))
+        spectrum = directional_spectrum(seas, self.omega, np.array(headings))
+        if not spectrum.any():
+            return 0.0
+        step = STEP * self.controlled.rotor.time_scale
+        harmonics = fourier.harmonics(STEPS, step)
+        waves = fourier.spectral_amplitudes(harmonics, self.omega, spectrum.T)
+        waves = waves * fourier.random_phasors(np.random.default_rng(0), waves.shape)
+        raos = fourier.interpolated(harmonics, self.omega, self._nacelle_rao(headings))
+        no_wind = np.zeros((len(harmonics), 1))
+        record = RandomRecords(step=step, count=STEPS, waves=waves.T[..., None], wind=no_wind)
+        return tangent_error(self.point.rotor_in_wind, record, (raos @ waves[..., None])[..., 0])
+
+    def _nacelle_rao(self, headings: tuple[float, ...]) -> np.ndarray:
+        """Return the RAOs (frequencies, 3, headings) of the `NacelleMotion.sensors`.
+
+        They are those of small waves without drag and line dynamics, so that all seas of equal
+        headings share them.
+        """
         system = self.point.system
 
-        def gains() -> np.ndarray:
-            """Return the squared RAO (headings, frequencies) of the hub velocity."""
+        def raos() -> np.ndarray:
             no_waves = calm(self.omega, headings)
             static_lines = system.mooring and replace(system.mooring, dynamics=None)
             linear = replace(system, mooring=static_lines)
             rao = solve(linear, self.point.mean, no_waves, self.settings, drag="none").to_wave
-            along_shaft, _, _ = self._at_rest.nacelle.output_matrix(system.dofs)
-            return np.abs(self.omega * (rao @ along_shaft)) ** 2
+            return self._at_rest.nacelle.sensors(self.omega, system.dofs) @ np.moveaxis(rao, 0, -1)
 
-        if headings not in self._hub_gains:
-            self._hub_gains[headings] = disk_cached("hub_gains", self._key(headings), gains)
+        if headings not in self._nacelle_raos:
+            self._nacelle_raos[headings] = disk_cached("nacelle_raos", self._key(headings), raos)
+        return self._nacelle_raos[headings]
+
+    def _hub_velocity(self, seas: Sequence[SeaState]) -> _HubVelocity:
+        """Return the statistics of the hub velocity along the shaft that the seas cause."""
+        headings = tuple(wave_headings(seas))
         spectrum = directional_spectrum(seas, self.omega, np.array(headings))
-        velocity_spectrum = (spectrum * self._hub_gains[headings]).sum(axis=0)
+        gains = np.abs(self._nacelle_rao(headings)[:, NACELLE_VELOCITY].T) ** 2
+        velocity_spectrum = (spectrum * gains).sum(axis=0)
         m0, m1 = moments(velocity_spectrum, self.omega, (0, 1))
         height = 4 * np.sqrt(np.trapezoid(spectrum.sum(axis=0), self.omega))
         return _HubVelocity(std=np.sqrt(m0), omega=m1 / max(m0, 1e-300), wave_height=float(height))
@@ -211,7 +246,7 @@ class RotorSimulator:
         # Only the response to the inputs of the simulation, the waves and the wind speed over the
         # rotor, varies between replicates. The rest of the spectra is constant. `statistics` adds
         # the spectra of `RotatingLoads` to those of the response, so the rest is passed as such.
-        simulated = full_response.to_rotor_inputs()
+        simulated = simulated_part(full_response, simulation.response)
         constant_spectra = response_spectra(point_channels(point, full_response), full_response)
         constant_spectra -= response_spectra(channel_response(point.outputs, simulated), simulated)
         rotating = RotatingLoads(
@@ -248,19 +283,24 @@ class RotorSimulator:
 
 
 def rotor_simulations(
-    model: Model, point: OperatingPoint, cases: Sequence[LoadCase], settings: Settings
+    model: Model,
+    point: OperatingPoint,
+    cases: Sequence[LoadCase],
+    settings: Settings,
+    *,
+    tangent: bool = False,
 ) -> Iterator[RotorSimulation | None]:
     """Yield the closed-loop rotor simulation for each load case of one operating point.
 
-    Load cases with similar seas get the same simulation. Without a controller or in steady wind
-    nothing is simulated, and each load case gets None.
+    Load cases with similar seas get the same simulation. A load case gets None without a
+    controller, and in a steady wind in which the tangent of the rotor holds or is asked for.
 
     Raises
     ------
     ModelError
         The floater has no solution in a reference sea.
     """
-    if point.controlled is None or not point.controlled.wind_std:
+    if point.controlled is None or (tangent and not point.controlled.wind_std):
         yield from [None] * len(cases)
         return
     omega = load_case_grid(point, (), settings)

@@ -245,7 +245,8 @@ def _solve_chunk(
     fixed = [force for force in forces if not force.depends_on_position]
     others = [force for force in forces if force.depends_on_position]
     fixed_terms, _, _ = linearised(fixed, dofs, position, excitation)
-    other_terms, iterated, retained = linearised(others, dofs, position, excitation)
+    random = tuple(d for own, terms in fixed_terms if terms.residual_psd is not None for d in own)
+    other_terms, iterated, retained = linearised(others, dofs, position, excitation, random)
 
     # The mean forces of the linear terms, such as mean drift, move the equilibrium.
     mean_terms = [
@@ -255,7 +256,7 @@ def _solve_chunk(
     mean_load = total_terms(mean_terms, dofs).mean_force
     if mean_load is not None:  # the load cases have their own equilibria
         position = equilibrium(forces, dofs, start.repeat(len(mean_load), axis=0), mean_load)
-        other_terms, iterated, retained = linearised(others, dofs, position, excitation)
+        other_terms, iterated, retained = linearised(others, dofs, position, excitation, random)
     constant = total_terms(other_terms + fixed_terms, dofs)
 
     # The degrees of freedom on which no iterated force acts are eliminated once.

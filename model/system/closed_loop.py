@@ -74,6 +74,8 @@ class RotorSimulation:
     omega, linear_spectra : (frequencies,) and (signals, frequencies) arrays
         PSDs of the `ROTOR_SIGNALS` in the linear response to the inputs of the simulation, per
         rad/s. These are the reference sea and the rotor-effective wind speed.
+    cumulants : ThrustCumulants or None
+        None in steady wind.
     passes, residual
         See `ClosedLoopSolution`.
     std_error : (signals,) array
@@ -91,7 +93,7 @@ class RotorSimulation:
     scatter: NDArray
     omega: NDArray
     linear_spectra: NDArray
-    cumulants: ThrustCumulants
+    cumulants: ThrustCumulants | None
     passes: int
     residual: float
     std_error: NDArray
@@ -101,6 +103,8 @@ class RotorSimulation:
 
     def on_floater(self, response: Response) -> RotorSimulation:
         """Return the simulation as it applies to a similar floater with this response."""
+        if self.cumulants is None:
+            return self
         to_wind = _spanning_transfers(response, self.response)
         cumulants = self.cumulants.transferred(response.excitation.omega, to_wind)
         return replace(self, cumulants=cumulants)
@@ -113,8 +117,8 @@ def _spanning_transfers(response: Response, rotor: RotorResponse) -> NDArray:
     return np.vstack([output_matrix @ response.to_wind.T, np.ones(len(response.to_wind))])
 
 
-def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
-    """Reduce a closed-loop solution to what load cases need, with DELs for a Wöhler exponent."""
+def _cumulants(solution: ClosedLoopSolution) -> ThrustCumulants:
+    """Return the cumulants of the responses to the thrust in turbulence."""
     rotor, response, sample = solution.rotor, solution.response, solution.sample
     records = sample.records
 
@@ -126,6 +130,12 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     # combination of the few transfer functions in `to_wind`.
     slow_omega = records.omega[:_NON_GAUSSIAN]
     to_wind = _spanning_transfers(response, rotor)
+    return thrust_cumulants(slow_omega, response.excitation.omega, to_wind, groups)
+
+
+def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
+    """Reduce a closed-loop solution to what load cases need, with DELs for a Wöhler exponent."""
+    rotor, response, sample = solution.rotor, solution.response, solution.sample
     return RotorSimulation(
         wind=solution.wind,
         response=rotor,
@@ -135,7 +145,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
         scatter=sample.scatter(),
         omega=response.excitation.omega,
         linear_spectra=_signal_spectra(response),
-        cumulants=thrust_cumulants(slow_omega, response.excitation.omega, to_wind, groups),
+        cumulants=_cumulants(solution) if sample.records.is_turbulent else None,
         passes=solution.passes,
         residual=solution.residual,
         std_error=relative_std_error(sample),
@@ -150,14 +160,21 @@ class _Floater:
     """
 
     def __init__(self, response: Response, rotor: RotorResponse) -> None:
-        self.response = response.to_rotor_inputs()
         omega, dofs = response.excitation.omega, response.dofs
         unit = np.eye(len(dofs))[:, [dofs.index(name) for name in ROTOR_SIGNALS]]
         self._receptance = np.linalg.solve(response.stiffness_at(np.arange(len(omega))), unit)
         self._d_motion, self._d_wind = rotor.equations(omega, dofs)
+        self.response = _with_residual(response.to_rotor_inputs(), rotor, self._receptance)
+
+    def receptance(self, rotor: RotorResponse) -> NDArray:
+        """Return the motion (frequencies, dofs, signals) per unit added to a rotor's signals."""
+        d_motion, _ = rotor.equations(self.response.excitation.omega, self.response.dofs)
+        # The added signals move the floater, which feeds back into them.
+        loop = np.eye(len(ROTOR_SIGNALS)) - (d_motion - self._d_motion) @ self._receptance
+        return self._receptance @ np.linalg.inv(loop)
 
     def with_rotor(self, rotor: RotorResponse) -> Response:
-        """Return the response to the waves and the rotor-effective wind with another rotor.
+        """Return the response to the inputs of the simulation with another rotor.
 
         A rotor changes only the equations of its signals (speed, thrust and so on), so the motion
         is updated by the Woodbury identity. `_d_motion` and `_d_wind` are the old rotor's signals
@@ -171,10 +188,22 @@ class _Floater:
         signals = gain_change @ np.moveaxis(base.motion, -1, 0)
         signals[..., -1] += d_wind - self._d_wind  # the wind is the last input
 
-        # The added signals move the floater, which feeds back into them.
-        loop = np.eye(len(ROTOR_SIGNALS)) - gain_change @ self._receptance
-        change = self._receptance @ np.linalg.solve(loop, signals)
-        return replace(base, motion=np.add(base.motion, np.moveaxis(change, 0, -1), order="C"))
+        receptance = self.receptance(rotor)
+        motion = np.add(base.motion, np.moveaxis(receptance @ signals, 0, -1), order="C")
+        return _with_residual(replace(base, motion=motion), rotor, receptance)
+
+
+def _with_residual(response: Response, rotor: RotorResponse, receptance: NDArray) -> Response:
+    """Give a response the incoherent motion R S Rᴴ that the residual S of a rotor causes."""
+    residual = rotor.residual_at(response.excitation.omega)
+    if residual is None:
+        return response
+    return replace(response, incoherent=receptance @ residual @ receptance.conj().mT)
+
+
+def simulated_part(response: Response, rotor: RotorResponse) -> Response:
+    """Return the part of a response that is due to the inputs and the residual of its rotor."""
+    return _Floater(response, rotor).response
 
 
 def replicates(
@@ -195,15 +224,17 @@ def replicates(
             response=rotor,
             signals=rotor_statistics(sample, weights),
             linear_spectra=_signal_spectra(changed),
-            cumulants=whole.cumulants.weighted(weights),
+            cumulants=whole.cumulants and whole.cumulants.weighted(weights),
         )
         yield changed, estimate
 
 
 def _signal_spectra(response: Response) -> NDArray:
     """Return the PSDs (signals, frequencies) of the `ROTOR_SIGNALS`, summed over all inputs."""
-    power = np.abs(response.motion[[response.dofs.index(name) for name in ROTOR_SIGNALS]]) ** 2
-    return (power * response.excitation.stacked(power.shape[1])).sum(axis=1)
+    signals = [response.dofs.index(name) for name in ROTOR_SIGNALS]
+    power = np.abs(response.motion[signals]) ** 2
+    of_residual = response.incoherent[:, signals, signals].real.T
+    return (power * response.excitation.stacked(power.shape[1])).sum(axis=1) + of_residual
 
 
 def solve_closed_loop(
@@ -234,13 +265,14 @@ def solve_closed_loop(
     floater = _Floater(solve_with(rotor), rotor)
     response = floater.response
     thrust = np.zeros_like(records.wind)  # the part that the linear rotor does not explain
-    to_feedback = None  # the rotor's response to the nacelle feedback; later passes reuse it
+    probed = None  # the rotor's response to the probes; later passes reuse it
     std = _monitored_std(response, rotor)
     linearised_std = std  # σ for which drag and moorings were last linearised
     for passes in range(1, MAX_PASSES + 1):
-        sample = simulate_pass(wind, response, rotor, records, thrust, to_feedback)
+        to_thrust = None if records.is_turbulent else floater.receptance(rotor)[..., THRUST]
+        sample = simulate_pass(wind, response, rotor, records, thrust, probed, to_thrust)
         rotor = identify(sample, start.nacelle)
-        to_feedback = sample.to_feedback
+        probed = sample.probed
 
         response = floater.with_rotor(rotor)
         if _relative_change(_monitored_std(response, rotor), linearised_std) > _SAME_DRAG:
@@ -274,24 +306,26 @@ def simulate_pass(
     rotor: RotorResponse,
     records: RandomRecords,
     thrust: NDArray,
-    to_feedback: NDArray | None = None,
+    probed: NDArray | None = None,
+    to_thrust: NDArray | None = None,
 ) -> Sample:
     """Simulate the rotor on a floater that waves, wind and a residual thrust drive.
 
     `thrust` [N] is the part that the linear `rotor` does not explain, as Fourier amplitudes
-    (harmonics, records). `to_feedback` is the rotor's response to the nacelle motion that the
-    controller feeds back. It hardly changes, so that of an earlier pass can be given.
+    (harmonics, records). It acts through the motion `to_thrust` (frequencies, dofs) per unit
+    thrust, or without that as an equivalent wind. `Sample.probed` hardly changes, so that of an
+    earlier pass can be given.
     """
     # The three sensors are the nacelle's velocity, its pitch rate and the blades' velocity. Their
     # amplitudes (harmonics, 3, records) include the effect of the residual thrust in `velocity`,
     # and leave it out in `linear_velocity`.
     sensors = rotor.nacelle.sensors(records.omega, response.dofs)
-    velocity, linear_velocity = _outputs_in_records(response, rotor, records, thrust, sensors)
+    velocity, linear_velocity = _outputs_in_records(
+        response, rotor, records, thrust, sensors, to_thrust
+    )
     blades = 2  # the sensor of the downwind velocity of the blades
     relative_wind = records.wind - linear_velocity[:, blades]
-    return simulate_sample(
-        wind, records, motion=velocity, instrument=relative_wind, to_feedback=to_feedback
-    )
+    return simulate_sample(wind, records, motion=velocity, instrument=relative_wind, probed=probed)
 
 
 def equivalent_winds(
@@ -326,6 +360,7 @@ def _outputs_in_records(
     records: RandomRecords,
     thrust: NDArray,
     output_matrix: NDArray,
+    to_thrust: NDArray | None = None,
 ) -> _RecordedOutputs:
     """Return linear functions of the motion, such as the velocity of the hub, in each record.
 
@@ -333,7 +368,7 @@ def _outputs_in_records(
     Fourier amplitudes of the simulated rotor [N].
 
     The records are realisations of wind and waves. The residual thrust is the part that the linear
-    rotor does not explain; it is applied as an equivalent wind.
+    rotor does not explain; see `simulate_pass`.
     """
 
     def at_harmonics(transfer: NDArray) -> NDArray:
@@ -347,7 +382,10 @@ def _outputs_in_records(
     linear = per_wind_speed * wind[:, None]
     for per_amplitude, waves in zip(response.to_wave, records.waves, strict=True):  # by heading
         linear += at_harmonics(per_amplitude) * waves[:, None]
-    of_residual = per_wind_speed * wind_of_residual[:, None]
+    if to_thrust is None:
+        of_residual = per_wind_speed * wind_of_residual[:, None]
+    else:
+        of_residual = at_harmonics(to_thrust) * thrust[:, None]
     return _RecordedOutputs(total=linear + of_residual, linear=linear)
 
 

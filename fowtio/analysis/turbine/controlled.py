@@ -46,6 +46,7 @@ from model.turbine.control.closed_loop import (
     sample_at_rest,
 )
 from model.turbine.control.controller import RotorController
+from model.turbine.control.records import GROUPS
 from model.turbine.control.response import (
     ROTOR_SIGNALS,
     RotorResponse,
@@ -60,6 +61,9 @@ from model.turbine.linearisation.rotor import performance_through
 # With half as many, σ of surge scatters by 2 %, because so few records cannot be balanced.
 FEWEST_RECORDS = 256
 MOST_RECORDS = 2048
+# In steady wind, the waves drive the rotor. Their records scatter less than turbulence, but need a
+# shorter time step. The response is also so small that the initial transient must decay longer.
+_STEADY_RECORDS, _STEADY_REFINEMENT, _STEADY_LEAD = 64, 4, 300.0
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
 _SAME_ROTOR_SPEED = 0.03  # below rated wind speed, it changes the thrust by as much
 _WIND_CONDITIONS = 128  # kept in memory; a table of design load cases has about 50
@@ -439,8 +443,8 @@ class _ClosedLoop:
 
         The factors on wind speed and thrust adapt the rigid, upright rotor to the actual one.
 
-        Means and σ have one value for each of the `ROTOR_SIGNALS`. A simulation in turbulence
-        gives them sampling errors, `mean_errors` and `std_error`, which are zero in steady wind.
+        The means have one value for each of the `ROTOR_SIGNALS`. Their sampling errors,
+        `mean_errors`, are zero in steady wind.
         """
         in_wind = RotorInWind(
             # `refinement` divides the time step. Without blade elements, this simulation supplies
@@ -453,12 +457,14 @@ class _ClosedLoop:
             thrust_factor=thrust_factor,
         )
         if self.spectra is None:  # steady wind
+            in_wind = replace(in_wind, refinement=_STEADY_REFINEMENT, lead=_STEADY_LEAD)
             means, response = linear_rotor(in_wind, WIND_FREQUENCIES / self.rotor.time_scale)
-            levels, std_error = np.zeros(1), np.zeros_like(means)
-            mean_errors = np.zeros((1, len(means)))
+            levels, mean_errors = np.zeros(1), np.zeros((GROUPS, len(means)))
+            realisations = self.settings.realisations or _STEADY_RECORDS
         else:
             estimates = _at_fixed_hub(in_wind, self.spectra, self.settings)
             response, means, levels, mean_errors, std_error = estimates
+            realisations = _needed_records(std_error, self.settings)
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
@@ -472,7 +478,7 @@ class _ClosedLoop:
             wind_std=self.wind_std,
             speed_levels=tuple(levels.tolist()),
             mean_errors=mean_errors,
-            realisations=_needed_records(std_error, self.settings),
+            realisations=realisations,
         )
 
     def _derivatives(self, means: np.ndarray, wind: float) -> RotorDerivatives:

@@ -297,7 +297,7 @@ def _solved(
     if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
         model = replace(model, mooring=replace(model.mooring, dynamics=None))
         operating_points = assemble_model(model, list(required), settings)
-    operating_points = replace(operating_points, settings=settings)
+    operating_points = replace(operating_points, settings=settings, tangent_rotor=True)
 
     solved, unsolved, unstable = [], [], []
     for case in cases:

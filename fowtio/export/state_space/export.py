@@ -117,6 +117,7 @@ def state_space(
     operating_points = assemble_model(
         model, [case], fitting_settings(settings, refinement=FINE_GRID if model.hull else 1)
     )
+    operating_points = replace(operating_points, tangent_rotor=True)
     require_plausible(operating_point_alerts(operating_points), case.name)
     (result,) = solve_cases(operating_points)
     results = StudyResults.of(operating_points, [with_line_resonances(operating_points, result)])

@@ -31,10 +31,12 @@ from model.turbine.control.response import (
 from model.turbine.control.simulation import ControlledRotor, RotorStep
 from model.turbine.control.tangent import TangentRotor, tangent_rotor
 
-_LEAD = 80.0  # s before each record, in which the initial transient of the controller decays
 _BAND = 0.08  # relative half width of the frequency band over which spectra are averaged
 _CALM = 1e-6  # of the peak of the wind spectrum; below it no residual is attributed to the wind
 _PROBE = 1e-5  # m/s and rad/s, amplitude at each frequency: too small to reach a limit
+_WEAK_WAVES = 1e-2  # of the peak of the instrument's spectrum; there the probe counts as much
+_TANGENT_SCALE = 1e-2  # on a motion, to which the rotor then responds like its tangent
+_ROUNDING = 1e-4  # of the mean of a signal; a smaller variation does not count
 _PROBED = 3  # every third record is probed; an odd number includes both signs of the wind
 _NO_NACELLE = NacelleMotion(
     dofs=(), hub_along_shaft=np.zeros(0), pitch=np.zeros(0), blades=np.zeros(0)
@@ -64,6 +66,8 @@ class RotorInWind:
     refinement : int
         Divides the time step. The default overestimates blade-passing thrust by up to 7 %, which
         matters unless a model of the blades supplies that.
+    lead : float
+        Time before each record, in which the initial transient decays [s at full scale].
     """
 
     rotor: ControlledRotor
@@ -72,6 +76,7 @@ class RotorInWind:
     wind_factor: float = 1.0
     thrust_factor: float = 1.0
     refinement: int = 1
+    lead: float = 80.0
 
     def records(self, spectra: Excitation, realisations: int, seed: int) -> RandomRecords:
         """Return groups of random records at the time step of this rotor."""
@@ -112,7 +117,7 @@ class RotorInWind:
             self._steps[step] = RotorStep(self.rotor, step, self.disk_wind_std)
         integrator = self._steps[step]
 
-        lead_in = inputs[-round(_LEAD * self.rotor.time_scale / step) :]
+        lead_in = inputs[-round(self.lead * self.rotor.time_scale / step) :]
         lead_in_wind = lead_in[:, 0]
         initial_wind = lead_in_wind[: len(lead_in) // 4 + 1].mean(axis=0)  # of the first quarter
         state, _ = integrator.integrate(integrator.start(initial_wind), lead_in)
@@ -144,8 +149,9 @@ class Sample:
     products : (groups, harmonics, signals + 5, signals + 5) complex array
         Mean products of the Fourier amplitudes of `ROTOR_SIGNALS`, nacelle velocity, pitch rate,
         relative wind, instrument and wind.
-    to_feedback : (groups, harmonics, signals, 2) complex array
-        Mean response to the nacelle velocity and pitch rate that the controller feeds back.
+    probed : (groups, harmonics, signals, 3) complex array
+        Mean response to small changes of nacelle velocity, pitch rate and blade velocity; see
+        `_probed_response`.
     means : (groups, signals) array
     minima, maxima : (signals, records) array
     """
@@ -155,7 +161,7 @@ class Sample:
     varying: NDArray
     thrust: NDArray
     products: NDArray
-    to_feedback: NDArray
+    probed: NDArray
     means: NDArray
     minima: NDArray
     maxima: NDArray
@@ -197,7 +203,7 @@ def simulate_sample(
     records: RandomRecords,
     motion: NDArray,
     instrument: NDArray,
-    to_feedback: NDArray | None = None,
+    probed: NDArray | None = None,
 ) -> Sample:
     """Simulate the rotor in random records, and collect its extremes and cross spectra.
 
@@ -212,13 +218,13 @@ def simulate_sample(
     instrument : (harmonics, records) complex array
         Instrumental variable: the relative wind as far as waves and wind drive it linearly. It is
         uncorrelated with the residual thrust, which the floater feeds back into the relative wind.
-    to_feedback : array, optional
-        `Sample.to_feedback` of a similar motion, which saves a further simulation.
+    probed : array, optional
+        `Sample.probed` of a similar motion, which saves a further simulation.
     """
     inputs = wind.inputs(records, motion)
     signals = wind.signals(inputs, records.step)
-    if to_feedback is None:
-        to_feedback = _feedback_response(wind, records, inputs, signals)
+    if probed is None:
+        probed = _probed_response(wind, records, inputs, signals)
 
     # Separate the signals into their means and the variation about the overall mean.
     weights = records.within_group
@@ -247,7 +253,7 @@ def simulate_sample(
         varying=varying,
         thrust=np.concatenate(thrust, axis=-1),
         products=np.stack(products),
-        to_feedback=to_feedback,
+        probed=probed,
         means=means,
         minima=minima,
         maxima=maxima,
@@ -278,19 +284,20 @@ def sample_at_rest(wind: RotorInWind, records: RandomRecords) -> Sample:
     return simulate_sample(wind, records, no_motion, records.wind)
 
 
-def _feedback_response(
+def _probed_response(
     wind: RotorInWind, records: RandomRecords, inputs: NDArray, signals: NDArray
 ) -> NDArray:
-    """Measure how the rotor signals respond to the nacelle motion that the controller feeds back.
+    """Measure how the rotor signals respond to the motions that the records cannot identify.
 
     The `inputs` (times, 3, records) have already been simulated, and gave the `signals` (times,
     signals, records). Some records are simulated again with a small test signal, the probe, added
-    to the nacelle velocity or the pitch rate. The transfer function is the mean change of the
-    signals divided by the probe, at each harmonic of the records.
+    to one motion. The transfer function is the mean change of the signals divided by the probe, at
+    each harmonic of the records.
 
-    The result (groups, harmonics, signals, 2) has one estimate for each independent group of
-    records. Its last axis is `NACELLE_VELOCITY` and `PITCH_RATE`; a motion that is not fed back
-    has zeros.
+    The result (groups, harmonics, signals, 3) has one estimate for each independent group of
+    records. Its last axis is `NACELLE_VELOCITY`, `PITCH_RATE` and `BLADE_VELOCITY`. The first two
+    are probed if the controller feeds them back, and the last in steady wind, where nothing else
+    excites the rotor outside the band of the waves. A motion that is not probed has zeros.
     """
     # The probe has the same amplitude at all harmonics. Its phase is quadratic in the harmonic,
     # which spreads every frequency band evenly over the duration of the record.
@@ -301,16 +308,17 @@ def _feedback_response(
     weights = records.probability[probed]
     weights /= weights.sum(axis=1, keepdims=True)
 
-    response = np.zeros((records.groups, len(harmonic), _SIGNALS, 2), dtype=complex)
+    response = np.zeros((records.groups, len(harmonic), _SIGNALS, 3), dtype=complex)
     feedback = wind.rotor.controller.feedback
     sensors = {PITCH_RATE if part.rotational else NACELLE_VELOCITY for part in feedback}
+    if not records.is_turbulent:
+        sensors.add(BLADE_VELOCITY)
+    # The inputs wind, velocity and pitch rate per unit of each motion, as in `RotorInWind.inputs`.
+    per_sensor = np.array([[1.0, 1.0, 0.0], [0.0, 0.0, 1.0], [-wind.wind_factor, 0.0, 0.0]])
     for sensor in sensors:
-        # The inputs are wind, velocity and pitch rate. A probe of the velocity is added to the
-        # wind too, so that the relative wind does not change.
-        affected = slice(2, 3) if sensor == PITCH_RATE else slice(0, 2)
         probe_series = fourier.series(probe * (harmonic > 0), records.count)
         perturbed = inputs.take(probed.ravel(), axis=-1)
-        perturbed[:, affected] += probe_series[:, None, None]
+        perturbed += np.outer(probe_series, per_sensor[sensor])[..., None]
 
         change = records.by_group(wind.signals(perturbed, records.step))
         change -= records.by_group(signals)[..., ::_PROBED]
@@ -338,18 +346,26 @@ def identify(
     """
     weights = sample.equal_weights if weights is None else weights
     products = np.tensordot(weights.astype(np.float32), sample.products, 1).astype(complex)
-    feedback = np.tensordot(weights, sample.to_feedback, 1)
+    probed = np.tensordot(weights, sample.probed, 1)
+    records = sample.records
 
-    # Only the frequencies that waves or wind excite can be identified.
+    # Only the frequencies that waves, wind or the probe excite can be identified.
     instrument_power = products[:, _INSTRUMENT, _INSTRUMENT].real
-    excited = instrument_power > _CALM**2 * instrument_power.max()
-    omega = sample.records.omega[excited]
+    probe_power = _WEAK_WAVES * instrument_power.max() * probed[..., BLADE_VELOCITY].any(axis=1)
+    excited = instrument_power + probe_power > _CALM**2 * instrument_power.max()
+    omega = records.omega[excited]
     products = products[excited]
-    feedback = _smoothed(omega, feedback[excited])
+    probed = _smoothed(omega, probed[excited])
+    feedback = probed[..., :BLADE_VELOCITY]
+    gain, residual = _instrumental_estimate(omega, products, probed, probe_power[excited])
 
-    gain, residual_power = _instrumental_estimate(omega, products, feedback)
-    wind_power = _smoothed(omega, products[:, _WIND, _WIND, None].real)
-    to_wind = _gain_with_residual(gain, residual_power, wind_power)
+    # The turbulence carries the residual. In steady wind, it is an input of its own.
+    to_wind, residual_psd = gain, None
+    if records.is_turbulent:
+        wind_power = _smoothed(omega, products[:, _WIND, _WIND, None].real)
+        to_wind = _gain_with_residual(gain, np.einsum("fkk->fk", residual).real, wind_power)
+    else:  # an amplitude a has the variance a² / 2 in the band of its harmonic
+        residual_psd = np.concatenate([residual, 0 * residual[:1]]) / (2 * records.omega[1])
 
     # Far above the simulated frequencies only the thrust follows the wind.
     asymptote = gain[-1:].real * (np.arange(_SIGNALS) == THRUST)
@@ -359,30 +375,33 @@ def identify(
         to_wind=np.concatenate([to_wind, asymptote]).T,
         to_feedback=np.moveaxis(np.concatenate([feedback, 0 * feedback[:1]]), 0, -1),
         nacelle=nacelle,
-        nyquist=float(sample.records.omega[-1]),
+        nyquist=float(records.omega[-1]),
+        residual_psd=residual_psd,
     )
 
 
 def _instrumental_estimate(
-    omega: NDArray, products: NDArray, feedback: NDArray
+    omega: NDArray, products: NDArray, probed: NDArray, probe_power: NDArray
 ) -> tuple[NDArray, NDArray]:
-    """Return the gain G and the power S(e, e) in y = G v + F m + e, both (frequencies, signals).
+    """Return G (frequencies, signals) and S(e, e) (..., signals, signals) in y = G v + F m + e.
 
     `products` (frequencies, quantities, quantities) are the cross spectra S of the signals y, the
-    nacelle motion m, the relative wind v and the instrument z. `feedback` is the known F.
+    nacelle motion m, the relative wind v and the instrument z. `probed` (frequencies, signals, 3)
+    holds the known F, and then the gain −G₀ of a probe, which counts like a further instrument of
+    the power P (`probe_power`).
     """
     # Each row of this matrix combines the quantities to y − F m of one signal.
     combination = np.tile(np.eye(_SIGNALS, _QUANTITIES, dtype=complex), (len(omega), 1, 1))
-    combination[..., _FEEDBACK] = -feedback
+    combination[..., _FEEDBACK] = -probed[..., :BLADE_VELOCITY]
 
-    # G = S(y − F m, z) / S(v, z)
+    # G = (S(y − F m, z) + P G₀) / (S(v, z) + P)
     gain = _smoothed(omega, (combination @ products[..., _INSTRUMENT, None])[..., 0])
-    gain /= _smoothed(omega, products[:, _RELATIVE, _INSTRUMENT, None])
+    gain -= probe_power[:, None] * probed[..., BLADE_VELOCITY]
+    gain /= _smoothed(omega, products[:, _RELATIVE, _INSTRUMENT, None]) + probe_power[:, None]
 
-    # With − G v added, a row c gives the residual e, whose power is c S cᴴ.
+    # With − G v added, the rows C give the residuals e, whose cross spectra are C S Cᴴ.
     combination[..., _RELATIVE] = -gain
-    residual_power = ((combination @ products) * combination.conj()).sum(axis=-1).real
-    return gain, _smoothed(omega, residual_power)
+    return gain, _smoothed(omega, combination @ products @ combination.conj().mT)
 
 
 def _gain_with_residual(gain: NDArray, residual_power: NDArray, wind_power: NDArray) -> NDArray:
@@ -499,6 +518,25 @@ def relative_std_error(sample: Sample) -> NDArray:
     """Return the relative standard errors (signals,) of the standard deviations."""
     std = [rotor_statistics(sample, w).std for w in replicate_weights(sample.records.groups)]
     return np.std(std, axis=0) / np.maximum(np.mean(std, axis=0), 1e-300)
+
+
+def tangent_error(wind: RotorInWind, records: RandomRecords, motion: NDArray) -> float:
+    """Return how far the rotor in a steady wind departs from its tangent in a motion.
+
+    `motion` (harmonics, 3) holds the amplitudes of nacelle velocity, pitch rate and blade velocity
+    in the single one of the `records`. The result is the σ of the difference over the σ of the
+    signal, for the worst of the `ROTOR_SIGNALS`.
+    """
+    # The tangent is a central difference of the same simulation, so the time step cancels. So does
+    # the initial transient, which is all that the record without motion has.
+    scales = np.array([0.0, 1.0, -1.0, _TANGENT_SCALE, -_TANGENT_SCALE])
+    signals = wind.signals(wind.inputs(records, motion[..., None] * scales), records.step)
+    at_rest, large, small = np.split(signals, [1, 3], axis=-1)
+    varying = large - at_rest
+    linear = -np.diff(small) / (2 * _TANGENT_SCALE) * scales[1:3]
+    size = np.maximum(varying.std(axis=(0, 2)), _ROUNDING * np.abs(at_rest).max(axis=(0, 2)))
+    error = (varying - linear).std(axis=(0, 2))
+    return float(np.max(error / np.where(size > 0, size, np.inf)))
 
 
 def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:

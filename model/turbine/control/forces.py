@@ -59,13 +59,17 @@ class RotorFeedback(Force):
         """Return the closed-loop frequency responses as terms in the equations of the signals.
 
         The `ROTOR_SIGNALS`, such as speed and thrust, are massless DOFs with unit stiffness. Each
-        obeys signal = per_motion x + per_wind u, with the motion x and the wind speed u.
+        obeys signal = per_motion x + per_wind u + residual, for the motion x and the wind speed u.
         """
         per_motion, per_wind = self.response.equations(excitation.omega, self.dofs)
         # The inputs are the wave headings, which do not act on the rotor, and then the wind.
         force = np.pad(per_wind[..., None], [(0, 0), (0, 0), (len(excitation.heading), 0)])
         change = self.response.mean_change
+        residual = self.response.residual_at(excitation.omega)
+        if residual is not None:
+            residual = reindex(residual, ROTOR_SIGNALS, self.dofs, 1, 2)
         return LinearTerms(
+            residual_psd=residual,
             mean_force=None if change is None else reindex(change, ROTOR_SIGNALS, self.dofs),
             dynamic_stiffness=reindex(-per_motion, ROTOR_SIGNALS, self.dofs, 1),
             excitation=reindex(force, ROTOR_SIGNALS, self.dofs, 1),

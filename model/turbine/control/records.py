@@ -71,6 +71,11 @@ class RandomRecords:
         return fourier.harmonics(self.count, self.step)
 
     @property
+    def is_turbulent(self) -> bool:
+        """Whether the wind varies."""
+        return bool(self.wind.any())
+
+    @property
     def probability(self) -> NDArray:
         """The probability of each record."""
         size = self.wind.shape[1]

@@ -141,6 +141,9 @@ class RotorResponse:
         them back.
     nyquist : float or None
         Nyquist frequency of the simulation from which the responses were identified [rad/s].
+    residual_psd : (frequencies, signals, signals) complex array or None
+        In steady wind, where `to_wind` cannot carry it, the part of the signals that does not
+        follow the motion linearly, as one-sided cross spectra per rad/s.
     mean_change : (signals,) array or None
         Mean signals on the moving floater less those of the operating point.
     states : Block or None
@@ -153,6 +156,7 @@ class RotorResponse:
     to_feedback: NDArray
     nacelle: NacelleMotion
     nyquist: float | None = None
+    residual_psd: NDArray | None = None
     mean_change: NDArray | None = None
     states: Block | None = None
 
@@ -179,6 +183,12 @@ class RotorResponse:
         share = self.simulated_share(omega)[:, None, None]
         gains[..., :TO_SLIP] += share * (simulated - gains[..., :TO_SLIP])
         return gains
+
+    def residual_at(self, omega: NDArray) -> NDArray | None:
+        """Return the `residual_psd` (frequencies, signals, signals) at omega [rad/s]."""
+        if self.residual_psd is None:
+            return None
+        return interpolate(omega, self.omega, self.residual_psd)
 
     def simulated_share(self, omega: NDArray) -> NDArray:
         """Return the weight of the simulation against the linear loop at each omega [rad/s]."""

@@ -270,7 +270,8 @@ class LoadCaseRecords:
         self.bench = bench
         self.has_moorings = LINEAR_MOORING in bench.runner.variables
         result = bench.linearised.result
-        if case != result.case:
+        has_tangent_rotor = result.point.controlled is not None and result.rotor is None
+        if case != result.case or has_tangent_rotor:
             (result,) = analyse(result.model, [case], result.settings)
         self._result = result
         transient = transient_duration(bench.linearised, bench.description)
