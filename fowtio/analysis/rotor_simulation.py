@@ -45,8 +45,8 @@ from model.system.closed_loop import (
     summarise,
 )
 from model.system.response import Response, solve
-from model.turbine.control.closed_loop import Sample, tangent_error
-from model.turbine.control.records import STEP, STEPS, RandomRecords
+from model.turbine.control.closed_loop import Sample, tangent_errors
+from model.turbine.control.records import STEP, STEPS
 from model.turbine.control.response import NACELLE_VELOCITY, RotorResponse
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
@@ -58,6 +58,7 @@ _MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the l
 # Of σ, the error of the tangent above which the rotor is simulated in steady wind. Most of it is
 # uncorrelated with the waves, and then changes σ by half its square.
 _TANGENT_TOLERANCE = 0.2
+_TRIED_TOGETHER = 64  # load cases, whose records are simulated side by side
 
 
 class _HubVelocity(NamedTuple):
@@ -80,14 +81,11 @@ class RotorSimulator:
     settings: Settings
     _nacelle_raos: dict[tuple[float, ...], np.ndarray] = field(default_factory=dict)
 
-    def shared(self, seas: Sequence[SeaState]) -> RotorSimulation | None:
+    def shared(self, seas: Sequence[SeaState]) -> RotorSimulation:
         """Return the simulation in the `reference_sea`, which load cases with similar seas share.
 
-        Seas that have no reference sea are simulated themselves. So are those in a steady wind,
-        unless the tangent of the rotor holds in them, which gives None.
+        Seas that have no reference sea are simulated themselves.
         """
-        if not self.controlled.wind_std:
-            return self.simulate(seas) if self.tangent_error(seas) > _TANGENT_TOLERANCE else None
         sea = self.reference_sea(seas)
         if sea is None:
             return self.simulate(seas)
@@ -136,20 +134,28 @@ class RotorSimulator:
                 return replace(sea, significant_height=height)
         return None
 
-    def tangent_error(self, seas: Sequence[SeaState]) -> float:
-        """Return the relative error of the rotor's tangent in one record of seas in steady wind."""
+    def beyond_tangent(self, seas_of_cases: Sequence[Sequence[SeaState]]) -> Iterator[bool]:
+        """Yield for the seas of each load case whether the tangent fails in one record of them."""
+        step = STEP * self.controlled.rotor.time_scale
+        harmonics = fourier.harmonics(STEPS, step)
+        for start in range(0, len(seas_of_cases), _TRIED_TOGETHER):
+            batch = seas_of_cases[start : start + _TRIED_TOGETHER]
+            motion = np.stack([self._nacelle_motion(seas, harmonics) for seas in batch], axis=-1)
+            errors = np.zeros(len(batch))
+            if motion.any():
+                errors = tangent_errors(self.point.rotor_in_wind, motion, step)
+            yield from errors > _TANGENT_TOLERANCE
+
+    def _nacelle_motion(self, seas: Sequence[SeaState], harmonics: np.ndarray) -> np.ndarray:
+        """Return the amplitudes (harmonics, 3) of the `NacelleMotion.sensors` in a fixed record."""
         headings = tuple(wave_headings(seas))
         spectrum = directional_spectrum(seas, self.omega, np.array(headings))
         if not spectrum.any():
-            return 0.0
-        step = STEP * self.controlled.rotor.time_scale
-        harmonics = fourier.harmonics(STEPS, step)
+            return np.zeros((len(harmonics), 3))
         waves = fourier.spectral_amplitudes(harmonics, self.omega, spectrum.T)
         waves = waves * fourier.random_phasors(np.random.default_rng(0), waves.shape)
         raos = fourier.interpolated(harmonics, self.omega, self._nacelle_rao(headings))
-        no_wind = np.zeros((len(harmonics), 1))
-        record = RandomRecords(step=step, count=STEPS, waves=waves.T[..., None], wind=no_wind)
-        return tangent_error(self.point.rotor_in_wind, record, (raos @ waves[..., None])[..., 0])
+        return (raos @ waves[..., None])[..., 0]
 
     def _nacelle_rao(self, headings: tuple[float, ...]) -> np.ndarray:
         """Return the RAOs (frequencies, 3, headings) of the `NacelleMotion.sensors`.
@@ -305,9 +311,13 @@ def rotor_simulations(
         return
     omega = load_case_grid(point, (), settings)
     simulator = RotorSimulator(model, point, point.controlled, omega, settings)
+    beyond_tangent = simulator.beyond_tangent([case.seas for case in cases])
     for case in cases:
         try:
-            yield simulator.shared(case.seas)
+            if point.controlled.wind_std:
+                yield simulator.shared(case.seas)
+            else:
+                yield simulator.simulate(case.seas) if next(beyond_tangent) else None
         except ValueError as error:
             raise ModelError(
                 f"load case {case.name!r}: the rotor simulation failed; check the load case, the"

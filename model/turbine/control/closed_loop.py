@@ -520,23 +520,24 @@ def relative_std_error(sample: Sample) -> NDArray:
     return np.std(std, axis=0) / np.maximum(np.mean(std, axis=0), 1e-300)
 
 
-def tangent_error(wind: RotorInWind, records: RandomRecords, motion: NDArray) -> float:
-    """Return how far the rotor in a steady wind departs from its tangent in a motion.
+def tangent_errors(wind: RotorInWind, motion: NDArray, step: float) -> NDArray:
+    """Return how far the rotor in a steady wind departs from its tangent in some records.
 
-    `motion` (harmonics, 3) holds the amplitudes of nacelle velocity, pitch rate and blade velocity
-    in the single one of the `records`. The result is the σ of the difference over the σ of the
-    signal, for the worst of the `ROTOR_SIGNALS`.
+    `motion` (harmonics, 3, records) holds the amplitudes of nacelle velocity, pitch rate and blade
+    velocity, at a time `step` [s]. The result (records,) is the σ of the difference over the σ of
+    the signal, for the worst of the `ROTOR_SIGNALS`.
     """
-    # The tangent is a central difference of the same simulation, so the time step cancels. So does
-    # the initial transient, which is all that the record without motion has.
-    scales = np.array([0.0, 1.0, -1.0, _TANGENT_SCALE, -_TANGENT_SCALE])
-    signals = wind.signals(wind.inputs(records, motion[..., None] * scales), records.step)
-    at_rest, large, small = np.split(signals, [1, 3], axis=-1)
-    varying = large - at_rest
-    linear = -np.diff(small) / (2 * _TANGENT_SCALE) * scales[1:3]
-    size = np.maximum(varying.std(axis=(0, 2)), _ROUNDING * np.abs(at_rest).max(axis=(0, 2)))
-    error = (varying - linear).std(axis=(0, 2))
-    return float(np.max(error / np.where(size > 0, size, np.inf)))
+    count = 2 * (len(motion) - 1)
+    no_wind = np.zeros((len(motion), 1))
+    records = RandomRecords(step=step, count=count, waves=np.zeros(0), wind=no_wind)
+    # The tangent is a central difference of the same simulation, so the errors of the time step and
+    # of the initial state cancel.
+    scaled = np.concatenate([motion, _TANGENT_SCALE * motion, -_TANGENT_SCALE * motion], axis=-1)
+    full, above, below = np.split(wind.signals(wind.inputs(records, scaled), step), 3, axis=-1)
+    varying = full - (above + below) / 2
+    error = (varying - (above - below) / (2 * _TANGENT_SCALE)).std(axis=0)
+    size = np.maximum(varying.std(axis=0), _ROUNDING * np.abs(full).max(axis=0))
+    return (error / np.where(size > 0, size, np.inf)).max(axis=0)
 
 
 def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:
