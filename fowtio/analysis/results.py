@@ -46,7 +46,7 @@ class LoadCaseResult:
     drift : QTF or None
         The difference-frequency QTF that was used.
     rotor : RotorSimulation or None
-        None without a closed-loop simulation.
+        None without a controller, and in a steady wind in which the tangent of the rotor holds.
     known_spectra : (c, n) array or None
         The `fixed_frame_spectra`, if the analysis has computed them.
     """

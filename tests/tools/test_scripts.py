@@ -275,6 +275,12 @@ SHORT_FORMS = [
         openfast=True,
     ),
     ShortForm(
+        "rosco_versions",
+        "2.10 5 MW 2 2 # # # #",
+        {"TORQUE_MODES": {"2.10": (2,)}, "DURATION": 20.0, "TRANSIENT": 5.0},
+        openfast=True,
+    ),
+    ShortForm(
         "line_frequencies",
         "semi_5mw # # # % # % # %",
         {"FLOATERS": ["semi_5mw"], "SEAS": "SEAS[:1]"},

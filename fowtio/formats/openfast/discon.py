@@ -49,6 +49,9 @@ _FIRST, _LAST = (1, 0), (2, 10)  # versions that are read
 _SCHEDULE_FRACTION, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
 _NOTCH_OF_SPEED, _NOTCH_OF_TOWER_TOP = 1, 2  # values of F_NotchType
 _FIXED_HIGH_PASS = 0.0167  # rad/s, in Filters.f90 of the early versions
+_POWER_MODE = 3  # of VS_ControlMode, since 2.9
+_NEW_IN_2_10 = ("F_VSRefSpdCornerFreq", "VS_FBP", "SU_Mode", "SD_Method")
+_MEASURED_WIND_FRACTION = 0.1  # of F_WECornerFreq; in ControllerBlocks.f90 since 2.10, before 1
 _NEW_WITH_MODE = {
     "PRC_Mode": {"PRC_Comm": 0},
     "OL_Mode": {"OL_BP_Mode": 0, "OL_BP_FiltFreq": 0},
@@ -85,10 +88,14 @@ def read_discon(path: str | Path) -> Discon:
         The file is not ROSCO's, or an input that the controller needs is missing or invalid.
     """
     try:
-        written = parameters_of_lines(Path(path), read_lines(path))
-        return _discon(read_parameters(Path(path)), is_current=written.has("F_VSRefSpdCornerFreq"))
+        return _discon(read_parameters(Path(path)), is_current=_is_current(Path(path)))
     except FormatError as error:
         raise _with_version(error, Path(path)) from None
+
+
+def _is_current(path: Path) -> bool:
+    """Return whether a DISCON.IN file is one for ROSCO 2.10."""
+    return any(map(parameters_of_lines(path, read_lines(path)).has, _NEW_IN_2_10))
 
 
 def _with_version(error: FormatError, path: Path) -> FormatError:
@@ -167,7 +174,7 @@ def write_parameters(path: Path, folder: Path) -> Path:
         The file cannot be read, or a table that the controller needs is missing.
     """
     file = read_parameters(path)
-    values = {}
+    values = {} if _is_current(path) else _measured_wind_inputs(file)
     # A table is copied if it exists. It must exist if the switch that uses it is on.
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
@@ -192,6 +199,27 @@ def write_parameters(path: Path, folder: Path) -> Path:
             )
     text = "\n".join(_with_values(file, values).lines)
     return write_file(path_inside(folder, "DISCON.IN"), text + "\n")
+
+
+def _measured_wind_inputs(file: InputFile) -> dict[str, object]:
+    """Return the filters with which ROSCO 2.10 follows the measured wind as earlier versions did.
+
+    Without an estimator, these filter the wind twice at F_WECornerFreq ω. In 2.10, the first filter
+    has a tenth of that input. The second has the whole for peak shaving and gain schedules, and
+    F_VSRefSpdCornerFreq for the speed reference.
+    """
+    if file.integer("WE_Mode", 0):
+        return {}
+    corner = file.number("F_WECornerFreq")
+    has_scheduled_feedback = file.integer("Fl_Mode", 0) and file.integer("Fl_n", 1) > 1
+    if not (file.integer("PS_Mode", 0) or has_scheduled_feedback):  # this is exact
+        return {"F_WECornerFreq": corner / _MEASURED_WIND_FRACTION}
+    # No input gives the schedules two equal filters, so all signals keep their delay of 2 / ω.
+    same_delay = corner * (1 + 1 / _MEASURED_WIND_FRACTION) / 2
+    values: dict[str, object] = {"F_WECornerFreq": same_delay}
+    if _torque_mode(file)[0] == "wind_estimate":
+        values["F_VSRefSpdCornerFreq"] = same_delay
+    return values
 
 
 def is_rotor_table(path: Path) -> bool:
@@ -349,6 +377,13 @@ def _redefined_inputs(file: InputFile) -> dict[str, object]:
         mode = file.choice("VS_ControlMode", range(4), "a VS_ControlMode of 0, 1, 2, 3")
         # The old modes 0 and 1 become 1 (k ω²), and 2 and 3 become 2 (tip-speed-ratio tracking).
         values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
+    elif file.integer("VS_ControlMode", 0) == _POWER_MODE and not any(map(file.has, _NEW_IN_2_10)):
+        # The speed reference of 2.9 is (P / k)^⅓ for the electrical power P, filtered at
+        # VS_PwrFiltF. That of 2.10 is (P / η k)^⅓, with the generator's efficiency η.
+        efficiency = file.number("VS_GenEff", 100.0) / 100
+        values["VS_Rgn2K"] = file.number("VS_Rgn2K") / efficiency
+        if file.has("VS_PwrFiltF"):
+            values["F_VSRefSpdCornerFreq"] = file.text("VS_PwrFiltF")
     if file.integer("Fl_Mode", 0) == _rotational_mode(file):
         values["Fl_Mode"] = 2  # feedback of the pitch rate
     if len(_numbers(file, "Ind_BldPitch")) == 1:  # now one index for each blade
@@ -506,7 +541,7 @@ def _estimator(file: InputFile, *, is_current: bool) -> WindEstimator:
     return WindEstimator(
         kind={1: "immersion", 2: "kalman"}.get(file.integer("WE_Mode", 0), "filter"),
         gain=file.number("WE_Gamma", 0.0),
-        measured=low_pass(corner / 10 if is_current else corner),
+        measured=low_pass(corner * _MEASURED_WIND_FRACTION if is_current else corner),
         output=low_pass(corner),
         torque=low_pass(file.number("F_LPFCornerFreq"), _SCHEDULE_DAMPING),
         pole_wind=wind,

@@ -7,7 +7,7 @@ import pytest
 
 from fowtio.errors import FormatError
 from fowtio.formats.deck.coverage.entries import input_coverage, omissions
-from fowtio.formats.openfast.discon import read_discon
+from fowtio.formats.openfast.discon import read_discon, write_parameters
 from tests.support.discon_samples import RATIO, discon_text
 
 
@@ -89,3 +89,21 @@ def test_rotor_table_is_found_beside_the_file(tmp_path):
 def test_errors_say_what_was_expected(tmp_path, changes, words):
     with pytest.raises(FormatError, match=words):
         read(tmp_path, **changes)
+
+
+def test_the_power_mode_of_2_9_tracks_the_electrical_power(tmp_path):
+    """Its speed reference is (P / k)^⅓, and that of 2.10 (P / η k)^⅓; see ControllerBlocks.f90."""
+    old = read(tmp_path, VS_ControlMode="3", VS_PwrFiltF="0.3").controller.torque
+    new = read(tmp_path, VS_ControlMode="3", F_VSRefSpdCornerFreq="0.3").controller.torque
+    assert new.optimal_gain == pytest.approx(2.3 * RATIO**3)
+    assert old.optimal_gain * 0.944 == pytest.approx(2.3 * RATIO**3)
+    assert filter_response(old.reference_filter, 0.3) == pytest.approx(1 / (1 + 1j))
+
+
+def test_a_converted_file_keeps_the_filter_of_the_measured_wind(tmp_path):
+    old = read(tmp_path, WE_Mode="0")
+    (tmp_path / "run").mkdir()
+    new = read_discon(write_parameters(old.path, tmp_path / "run"))
+    for found in (old, new):
+        measured = found.controller.estimator.measured
+        assert filter_response(measured, 0.21) == pytest.approx(1 / (1 + 1j))

@@ -39,10 +39,7 @@ rows:
 - used: VS_{GenEff,ArSatTq,MaxRat,MaxTq,MinTq,MinOMSpd,Rgn2K,RtPwr,RtTq,RefSpd,KP,KI,TSRopt}
 - no_effect: VS_n
   text: ROSCO uses the first pair of gains only.
-- not_modelled: VS_PwrFiltF
-  when: VS_ControlMode == 3
-  minor: true
-  text: The speed reference is filtered as in ROSCO 2.10, and the power is not.
+- {used: VS_PwrFiltF, when: VS_ControlMode == 3 and not given.F_VSRefSpdCornerFreq}
 
 # Wind speed estimator
 - not_modelled: WE_GearboxRatio
