@@ -22,7 +22,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.export.fmu.simulation.discon import BladedController, given_or_rosco
+from fowtio.export.fmu.simulation.discon import BladedController, given_or_rosco, pad_parameters
 from fowtio.formats.openfast.discon import read_discon
 from model.turbine.control.simulation import ControlledRotor, RotorStep
 
@@ -62,8 +62,10 @@ def write_file(turbine: str, values: Mapping[str, object], folder: Path) -> Path
     for name, value in values.items():
         text = re.sub(rf"(?m)^[^!\n]*! {name}\b.*\n", "", text)
         text += "" if value is None else f"{value}   ! {name}\n"
-    (folder / "DISCON.IN").write_text(text, encoding="utf-8")
-    return folder / "DISCON.IN"
+    path = folder / "DISCON.IN"
+    path.write_text(text, encoding="utf-8")
+    pad_parameters(path)
+    return path
 
 
 def rigid_rotor(turbine: str) -> ControlledRotor:

@@ -18,7 +18,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import copy_path
+from fowtio.atomic import copy_path, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.discon import external_controllers, write_parameters
 from fowtio.formats.openfast.native import NativeLibrary, require_permission
@@ -36,6 +36,7 @@ READS = {
     "Rotor.Azimuth": (60,),
     "Platform.PitchAcceleration": (83,),
 }  # indices in avrSWAP, from 1, that hold each signal of the FMU
+_PADDED_LINES = 300  # more than an input file of ROSCO has
 PITCH, TORQUE = 45, 47  # demanded collective blade pitch and generator torque
 
 
@@ -82,6 +83,7 @@ class BladedController:
         self._folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
         if is_current_rosco(self.path):
             self.parameters = write_parameters(self.parameters, Path(self._folder.name))
+            pad_parameters(self.parameters)
 
         external = external_controllers(self.parameters)
         require_permission(external, allowed)
@@ -140,6 +142,16 @@ class BladedController:
         if self.failed.value < 0:
             raise ModelError(f"{self.path.name}: {self.message.value.decode(errors='replace')}")
         return float(swap[PITCH - 1]), float(swap[TORQUE - 1])
+
+
+def pad_parameters(path: Path) -> None:
+    """Fill an input file of ROSCO with blank lines to a fixed length.
+
+    ROSCO reserves one line more than it reads, and lets what that memory holds override an input
+    (ReadControlParameterFileSub). It can be a line of a longer file that the process read before.
+    """
+    text = path.read_text(encoding="utf-8")
+    write_file(path, text + "\n" * (_PADDED_LINES - text.count("\n")))
 
 
 def _native_path(path: Path) -> bytes:
