@@ -6,8 +6,8 @@ with the file that fowtio converts for it. The table has the largest errors over
 
 Without arguments, only the installed ROSCO is compared. Each version takes about half a minute.
 
-pip install --no-deps --target /tmp/rosco29 rosco==2.9.5
-python -m validation.scripts.rosco_versions 2.9=/tmp/rosco29/rosco/lib/libdiscon.so
+pip install --no-deps --target rosco29 rosco==2.9.5
+python -m validation.scripts.rosco_versions 2.9=rosco29/rosco/lib/libdiscon.so
 """
 
 import itertools
