@@ -48,7 +48,7 @@ class LoadCaseResult:
     refined_peaks, unresolved_peaks : tuple of Peak
         The peaks at which the grid has further frequencies, and those that it still misses.
     rotor : RotorSimulation or None
-        None without a closed-loop simulation.
+        None without a controller, and in a steady wind in which the tangent of the rotor holds.
     known_spectra : (c, n) array or None
         The `fixed_frame_spectra`, if the analysis has computed them.
     """
