@@ -567,7 +567,7 @@ SETTINGS = defaults_of(
     Settings,
     Value("FreqMin", "frequency_low", _HZ, "lowest frequency; by default from the model"),
     Value("FreqMax", "frequency_high", _HZ, "highest frequency; by default from the model"),
-    Value("NFreq", "frequency_count", _NFREQ, "number of frequencies of the grid"),
+    Value("NFreq", "frequency_count", _NFREQ, "frequencies before any refinement"),
     Value("FreqFile", "frequencies", _FREQUENCIES, "frequencies in place of the grid"),
     Value("DragTol", "tolerance", number(above=0), "relative change that ends the iteration"),
     Value("MaxIter", "max_iterations", _COUNTS["max_iterations"], "maximum number of iterations"),

@@ -59,6 +59,28 @@ def test_four_times_the_frequencies(study, names):
     assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()
 
 
+def test_the_harmonics_of_a_steady_rotor_are_resolved():
+    """3P lies beside the tower's modes. Without frequencies at it, σ is 2.6 % off."""
+    model = fowtio.build(ROOT / "validation/oc4_deepcwind/input/operating.fst")
+    sea = SeaState(significant_height=1.0, peak_period=8.0)
+    case = fowtio.LoadCase(name="steady", wind_speed=8.0, turbulence=None, sea=sea)
+    table = BENCHMARK["changes"](model, [case], DEFAULT, realisations=False)
+    assert not table.pop("alert").any()
+    assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()
+
+
+def test_load_cases_with_grids_of_different_lengths_are_saved_whole(tlp, tmp_path):
+    model, cases = tlp
+    results = fowtio.analyse(model, cases)
+    assert len({len(result.omega) for result in results}) == 2
+    fowtio.write_results(results, tmp_path)
+    saved = fowtio.load_results(tmp_path / "results.nc")
+    for result in results:
+        psd = saved[result.case.name].psd.sel(channel="PtfmSurge")
+        variance = result.statistics["PtfmSurge"].std ** 2
+        assert float(psd.integrate("frequency")) == pytest.approx(variance, rel=0.02)
+
+
 def test_tlp_heave_against_the_variance_of_an_oscillator(tlp):
     """A narrow resonance has the variance π S / (2 B C), with the force PSD S at its frequency."""
     model, (_, storm) = tlp
