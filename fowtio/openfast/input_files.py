@@ -85,6 +85,7 @@ _CHANNELS = {
 }
 _NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0"}  # of a parked or idling rotor
 _STEADY_POLARS = {"UA_Mod": "0", "AFAeroMod": "1"}
+_FEEDBACK_TOLERANCE = 1e-6
 _LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
 _LAYOUTS = {
     "EDFile": ELASTODYN_MAIN,
@@ -237,7 +238,7 @@ def write_input(
 
     # `values` has the values to change in the main file.
     values = _duration_and_output(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
-    values |= _module_switches(primary, modules)
+    values |= _module_switches(primary, modules) | _coupling_tolerance(primary, point)
 
     for name, module_values in modules.items():
         source = _source(primary, name)
@@ -248,6 +249,17 @@ def write_input(
     if run.intensity:
         _write_wind(run, deck, folder)
     _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))
+
+
+def _coupling_tolerance(primary: InputFile, point: OperatingPoint) -> dict[str, str]:
+    """Return a finer ConvTol, if the blade pitch follows the acceleration of the nacelle.
+
+    At 1e-4 that acceleration has a false mean, which the controller integrates to 0.3° of pitch.
+    """
+    has_feedback = point.controlled is not None and point.rotor_in_wind.rotor.controller.feedback
+    if not has_feedback or primary.number("ConvTol", 0.0) <= _FEEDBACK_TOLERANCE:
+        return {}
+    return {"ConvTol": f"{_FEEDBACK_TOLERANCE:g}"}
 
 
 def _hydro_channels(hydrodyn: HydroDyn) -> list[str]:

@@ -53,6 +53,14 @@ def test_an_operating_rotor_has_the_continuous_inflow_and_resolved_outputs(nrel5
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("name", "tolerance"), [("semi_15mw", 1e-6), ("barge_5mw", 1e-4)])
+def test_only_floating_feedback_gets_a_finer_tolerance(name, tolerance, tmp_path):
+    study = fowtio.load(case_folder(f"scorecard/{name}") / "study.fowt")
+    _, (run,) = write_runs(study, tmp_path, Plan(cases=("low",)))
+    assert read_input(tmp_path / run.name / "main.fst").number("ConvTol") == tolerance
+
+
+@pytest.mark.slow
 def test_a_parked_rotor_keeps_its_aerofoils_except_in_the_stored_references(nrel5mw):
     assert nrel5mw("storm", Plan())[1].integer("UA_Mod") == 3
     assert nrel5mw("storm", stored_plan())[1].integer("UA_Mod") == 0
