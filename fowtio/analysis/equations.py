@@ -16,6 +16,7 @@ from model.dynamics.force import ConstantMatrices, widen
 from model.environment.current import Current, current_velocity
 from model.hydro.coefficients import without_members
 from model.hydro.drag.elements import steady_drag, steady_drag_stiffness
+from model.loads.tower_forces import PointLoad, point_loads
 from model.loads.water import HydroLoads
 from model.mooring.network import at_water_level
 from model.system.assemble import MeanPosition, System, assemble
@@ -73,6 +74,13 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         *([model.base_modes.matrices] if model.base_modes else []),
     ]
 
+    # A point force acts on the platform. If it lies on the tower, its load is moved there.
+    on_tower = _point_loads(model, point)
+    parts += [
+        ConstantMatrices(load.name, PLATFORM_DOFS, force=-load.force[: len(PLATFORM_DOFS)])
+        for load in on_tower
+    ]
+
     # A current loads the members, and the lines if they feel the motion of the water.
     profile = operation.current or model.current
     current = None
@@ -107,7 +115,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         point.controlled.response if point.controlled else None,
         quadratic_motion=model.quadratic_motion,
         low_frequency=model.options.low_frequency_excitation,
-        user_forces=(hull, *model.forces) if hull else model.forces,
+        user_forces=(*([hull] if hull else []), *model.forces, *on_tower),
     )
     locked_offsets = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
     system = replace(
@@ -123,6 +131,11 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         reports_water=model.options.extras.hydro_loads,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
+
+
+def _point_loads(model: Model, point: TurbinePoint) -> list[PointLoad]:
+    structure = point.linear_turbine.structure
+    return list(point_loads(model.forces, structure.tower, point.matrices.frame))
 
 
 def _still_water_parts(model: Model, heel: np.ndarray) -> list[ConstantMatrices]:

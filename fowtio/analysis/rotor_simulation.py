@@ -58,6 +58,7 @@ _MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the l
 # Of σ, the error of the tangent above which the rotor is simulated in steady wind. Most of it is
 # uncorrelated with the waves, and then changes σ by half its square.
 _TANGENT_TOLERANCE = 0.2
+_STALLED = 0.5  # mean rotor speed in waves, over that in still water
 _TRIED_TOGETHER = 64  # load cases, whose records are simulated side by side
 
 
@@ -232,6 +233,11 @@ class RotorSimulator:
         records = wind.records(excitation, controlled.realisations, settings.seed)
         solution = solve_closed_loop(wind, records, solve_with, self._at_rest)
         simulation = summarise(solution, int(STEEL_EXPONENT))
+        if simulation.signals.mean[0] < _STALLED * controlled.means[0]:
+            raise ModelError(
+                f"at {point.label}, the motion in the waves stalls the rotor, which then stops."
+                " Lower the generator torque (VS_RtTq), or give more wind."
+            )
         if not settings.standard_errors:
             return simulation
         errors = self._standard_errors(simulation, solution.sample, solve_with(solution.rotor))

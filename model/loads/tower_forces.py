@@ -8,7 +8,7 @@ Theory: docs/how-to/extending.md#forces-on-the-tower
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -25,21 +25,44 @@ from model.dynamics.force import (
     ForceChannels,
     LinearTerms,
     NonlinearForce,
+    PointForce,
     with_static_stiffness,
 )
 from model.dynamics.periodic_record import PeriodicRecord
 from model.dynamics.solve import linear_terms
 from model.reuse import cached_property
 from model.system.assemble import MeanPosition, System
+from model.turbine.structure.frame import Frame
 from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
 from model.turbine.structure.matrices import tower_motion
-from model.turbine.structure.tower import TOWER_MODES
+from model.turbine.structure.tower import TOWER_MODES, Tower
 
 if TYPE_CHECKING:
     from model.system.response import Response
 
 _AT_TOP = 0.01  # of the tower's length; a force this close to the top acts on the nacelle
+_ON_TOWER = 0.1  # of its length; a point this close to its axis is on the tower or the nacelle
 _FREQUENCIES = np.array([0.5, 1.0])  # rad/s, at which terms that depend on frequency are sampled
+
+
+class PointLoad(ConstantMatrices):
+    """A constant load on the tower whose `height` [m] is known, even if it is vertical."""
+
+    height: float
+
+
+def point_loads(forces: Sequence[Force], tower: Tower, frame: Frame) -> Iterator[PointLoad]:
+    """Yield the load on the upright tower of each `PointForce` that lies on tower or nacelle."""
+    for force in (force for force in forces if isinstance(force, PointForce)):
+        point = np.asarray(force.point)
+        x, y, height = point - [*frame.position[:2], 0.0]
+        if height > tower.base_height and np.hypot(x, y) < _ON_TOWER * tower.length:
+            on_axis = tower_motion(tower, frame, RIGID_ROTOR_DOFS, point - [x, y, 0.0])
+            on_axis_load = np.append(force.force, np.cross([x, y, 0.0], force.force))
+            name = f"{force.name} on the tower"
+            load = PointLoad(name, RIGID_ROTOR_DOFS, force=on_axis_load @ on_axis)
+            vars(load)["height"] = height
+            yield load
 
 
 def tower_forces(system: System, mean: MeanPosition) -> Iterator[TowerForce]:
@@ -90,6 +113,8 @@ class TowerForce:
     def height(self) -> float:
         """The height [m] up to which it loads the tower; minus infinity if it loads no mode."""
         tower = self.system.linear_turbine.structure.tower
+        if isinstance(self.force, PointLoad):
+            return min(self.force.height, tower.top_height)
         f_x, f_y, f_z, m_x, m_y, _, *modal = self._samples.T
         if self._samples.size and not np.any(modal):
             return -np.inf
@@ -104,7 +129,9 @@ class TowerForce:
     @property
     def mismatch(self) -> float:
         """The relative error with which one load at the `height` gives the modal forces."""
-        if not (self._samples.size and np.isfinite(self.height)):
+        if isinstance(self.force, PointLoad) or not (
+            self._samples.size and np.isfinite(self.height)
+        ):
             return 0.0
         frame = self.system.turbine.frame
         tower = self.system.linear_turbine.structure.tower

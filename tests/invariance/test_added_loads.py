@@ -9,7 +9,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
-from fowtio.forces import ConstantMatrices, Force, LinearisedForce, LinearTerms
+from fowtio.forces import ConstantMatrices, Force, LinearisedForce, LinearTerms, PointForce
 from model.dynamics.force import NonlinearForce
 from model.dynamics.rigid_body import RigidBody, joined
 from model.turbine.aero.nacelle import NacelleDrag
@@ -52,6 +52,31 @@ def test_a_pull_on_the_tower_loads_the_sections_below_it(model, height):
     pull = ConstantMatrices("pull", RIGID_ROTOR_DOFS, force=2e5 * along_x(model, height))
     added = (loads(held, forces=(pull,)) - loads(held))[:, 0]
     assert added == pytest.approx([2e5, 2e5 * (height - 10.0), 0.0], abs=1.0)
+
+
+@pytest.mark.parametrize(
+    ("point", "force", "expected"),
+    [
+        ((0.0, 0.0, 50.0), (2e5, 0.0, 0.0), (2e5, 0.0, 2e5 * 40.0)),
+        ((-5.0, 0.0, 90.0), (1e5, 0.0, -2e5), (1e5, -2e5, 1e5 * 80.0 - 2e5 * 5.0)),  # at the hub
+        ((0.0, 0.0, 30.0), (0.0, 0.0, -2e5), (0.0, -2e5, 0.0)),
+        ((-28.9, 0.0, 12.0), (2e5, 0.0, 0.0), (0.0, 0.0, 0.0)),  # on a column
+    ],
+)
+def test_a_point_force_loads_the_tower_if_it_lies_on_it(model, point, force, expected):
+    held, names = replace(model, dofs=("surge",)), ["TwrBsFxt", "TwrBsFzt", "TwrBsMyt"]
+    pull = PointForce("pull", point, force)
+    added = (loads(held, names, forces=(pull,)) - loads(held, names))[:, 0]
+    assert added == pytest.approx(expected, abs=1.0)
+
+
+@pytest.mark.extended
+def test_a_point_force_bends_the_tower_like_its_components(model):
+    names = [*LOADS, "TTDspFA", "PtfmSurge", "PtfmPitch"]
+    components = ConstantMatrices("pull", RIGID_ROTOR_DOFS, force=2e5 * along_x(model, 87.6))
+    at_top = PointForce("pull", (0.0, 0.0, 87.6), (2e5, 0.0, 0.0))
+    expected = loads(model, names, forces=(components,))
+    assert loads(model, names, forces=(at_top,)) == pytest.approx(expected, rel=5e-3)
 
 
 @pytest.mark.extended
@@ -179,3 +204,15 @@ def test_a_controller_does_not_free_a_fixed_speed(deck):
     (result,) = fowtio.analyse(fowtio.build(deck / "operating.fst"), [case]).case_results
     assert result.point.controlled is None
     assert result.point.turbine.rotor_speed == pytest.approx(7 * np.pi / 30)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(("torque", "reason"), [(43093, "waves stalls"), (50000, "cannot turn")])
+def test_a_torque_that_stops_the_rotor_is_refused(deck, torque, reason):
+    """The rotor has its rated torque of 43,093 N m at 11.4 m/s (NREL/TP-500-38060)."""
+    constant = dict.fromkeys(("VS_RtGnSp", "VS_Rgn2K", "VS_SlPc"), 1e-5) | {"VS_RtTq": torque}
+    for name, value in (constant | {"VSContrl": 1, "PCMode": 0}).items():
+        set_value(deck / "ServoDyn.dat", name, str(value))
+    model = fowtio.build(deck / "operating.fst")
+    with pytest.raises(fowtio.ModelError, match=reason):
+        fowtio.analyse(model, model.cases)

@@ -64,6 +64,7 @@ MOST_RECORDS = 2048
 # In steady wind, the waves drive the rotor. Their records scatter less than turbulence, but need a
 # shorter time step. The response is also so small that the initial transient must decay longer.
 _STEADY_RECORDS, _STEADY_REFINEMENT, _STEADY_LEAD = 64, 4, 300.0
+_STANDING = 0.1  # tip-speed ratio below which a rotor has stopped
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
 _SAME_ROTOR_SPEED = 0.03  # below rated wind speed, it changes the thrust by as much
 _WIND_CONDITIONS = 128  # kept in memory; a table of design load cases has about 50
@@ -483,10 +484,13 @@ class _ClosedLoop:
 
     def _derivatives(self, means: np.ndarray, wind: float) -> RotorDerivatives:
         """Linearise the loads at the mean signals; raise OperatingPointError outside the table."""
+        performance = self.rotor.performance
         try:
-            return rotor_derivatives(self.rotor.performance, wind, *means[:2])
+            if means[0] * performance.radius < _STANDING * wind:
+                raise ValueError("the wind cannot turn the rotor against the generator's torque")
+            return rotor_derivatives(performance, wind, *means[:2])
         except ValueError as error:
-            raise OperatingPointError(self.rotor.performance.source, self.speed, error) from None
+            raise OperatingPointError(performance.source, self.speed, error) from None
 
 
 def _rotor_turbulence(

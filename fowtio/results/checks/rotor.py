@@ -7,7 +7,7 @@ from itertools import compress
 
 import numpy as np
 
-from fowtio.alerts import INFO, Alert
+from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.resonance import tower_margin
@@ -23,6 +23,7 @@ from fowtio.study.turbine.generic import GENERIC
 from model.catalogue import design_channels
 from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController
+from model.turbine.control.fixed_speed import FixedSpeed
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
@@ -72,7 +73,12 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     is_operating = point.operation.parked is None and point.operation.wind_speed > 0
     if not is_operating or point.controlled is not None:
         return
-    if point.wind is not None and point.turbine.rotor_speed:
+    if isinstance(model.controller, FixedSpeed):
+        text = "Rotor speed and blade pitch are held constant, because the deck's GenDOF is false."
+        remedy = "To let the controller act, set GenDOF to true."
+        severity = INFO if point.wind is None else WARNING
+        yield Finding("fixed_speed", text, severity=severity, remedy=remedy)
+    elif point.wind is not None and point.turbine.rotor_speed:
         yield Finding(
             "turbulent",
             "The variation of thrust, surge, pitch and tower moments in turbulent wind can be"

@@ -59,5 +59,10 @@ class FixedSpeed(RotorSchedule):
 
     def point(self, rotor: RotorPerformance, wind_speed: float) -> RotorDerivatives:
         """Return the operating point at a wind speed [m/s]; raise ValueError outside the table."""
+        if self.pitch_at(wind_speed) > rotor.pitch[-1]:
+            raise ValueError(
+                "the blades feather, because the fixed RotSpeed exceeds the controller's reference"
+                " speed. Set GenDOF to true, lower RotSpeed, or hold the pitch with PCMode 0"
+            )
         at_wind = replace(self, fine_pitch=self.pitch_at(wind_speed))
         return RotorSchedule.point(at_wind, rotor, wind_speed)
