@@ -21,7 +21,6 @@ from scipy.linalg import lapack, null_space
 from model.conventions import freeze
 
 MIN_DAMPING = 0.01  # ratio of the poles; a response that rings longer fits noise
-_LEADING = 6  # functions with the largest errors, which alone move the poles in `fit_proper`
 
 # The following constants steer the searches. They change the effort and the order that is found,
 # but not the tolerances, against which every fit is evaluated afterwards.
@@ -30,7 +29,6 @@ _PROGRESS = 0.9  # of the smallest error so far, which a larger fit must reach t
 # floor, relative to the largest error, retains the points that happen to be exact.
 _LAWSON_POWER, _LAWSON_FLOOR = 0.6, 0.05
 START_DAMPING = 0.05  # of starting poles: weak, as Gustavsen and Semlyen recommend
-_SMOOTH_START_DAMPING = 0.3  # the same in `fit_proper`, whose functions have no sharp peaks
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -243,68 +241,8 @@ def fit_rational(
     return min(fits, key=lambda f: f[1])
 
 
-def fit_proper(
-    omega: NDArray,
-    values: NDArray,
-    weight: NDArray,
-    order: int,
-    rounds: int = 6,
-    *,
-    min_damping: float = MIN_DAMPING,
-    start: NDArray | None = None,
-    sufficient: float = 0.0,
-) -> tuple[RationalFit, float]:
-    """Return a vector fit with an even number of poles, and its largest weighted error.
-
-    `values` and `weight` have the shape (frequencies, responses). Unlike in `fit_rational`, the
-    functions may approach their constant as 1/s. The best of some `rounds` of pole relocation and
-    reweighting is taken. `min_damping` is the smallest damping ratio of a pole. The first
-    round keeps the poles `start`, if they are given, and a `sufficient` error ends the rounds.
-
-    Source: Gustavsen and Semlyen (1999); Gustavsen (2006); Deschrijver et al. (2008).
-    """
-    # By default, the starting pairs of poles are spread evenly among the given frequencies.
-    quantiles = np.linspace(0, 1, order // 2 + 2)[1:-1]
-    poles = (1j - _SMOOTH_START_DAMPING) * np.quantile(omega, quantiles)
-    if start is not None:
-        poles = start
-    part_weights = np.stack([weight, weight])  # of real and imaginary parts
-    error = np.abs(values) * weight
-    leading = np.zeros(0, dtype=int)
-    fits = []
-    for iteration in range(rounds if order else 2):  # order 0 fits only a constant
-        if order and (iteration or start is None):
-            # To save time, only the responses that have had the largest errors move the poles.
-            count = _LEADING if iteration < 2 else 1
-            leading = np.union1d(leading, np.argsort(-error.max(axis=0))[:count])
-            basis = RationalBasis(poles, steep=False)
-            poles = _relocate(
-                omega, values[:, leading], part_weights[..., leading], basis, min_damping
-            )
-            poles = _near_data(poles, omega)
-
-        fit = _least_squares(omega, values, part_weights, RationalBasis(poles, steep=False))
-        error = np.abs(fit(omega) - values) * weight
-        fits.append((fit, float(error.max())))
-        if error.max() < sufficient:
-            break
-        if iteration > 0 and error.any():
-            part_weights = reweighted(part_weights, error)
-    return min(fits, key=lambda f: f[1])
-
-
-def _near_data(poles: NDArray, omega: NDArray) -> NDArray:
-    """Limit the moduli of poles to the range from the first to ten times the last frequency.
-
-    Poles above the frequencies become well damped, because no data would reveal their resonance.
-    """
-    decay = np.maximum(-poles.real, np.where(poles.imag > omega[-1], poles.imag, 0.0))
-    poles = 1j * poles.imag - decay
-    return poles * (np.clip(np.abs(poles), omega[0], 10 * omega[-1]) / np.abs(poles))
-
-
 def reweighted(weight: NDArray, error: NDArray) -> NDArray:
-    """Return least-squares weights (2, frequencies, responses) that grow with the error.
+    """Return least-squares weights (..., frequencies, responses) that grow with the error.
 
     The step is shorter than that of `lawson_factor`, because the poles move as well.
     """
@@ -464,13 +402,7 @@ def _triangle(matrix: NDArray) -> NDArray:
     return reflected[: len(rows)] * (rows[:, None] <= np.arange(matrix.shape[1]))
 
 
-def _relocate(
-    omega: NDArray,
-    values: NDArray,
-    weight: NDArray,
-    basis: RationalBasis,
-    min_damping: float = MIN_DAMPING,
-) -> NDArray:
+def _relocate(omega: NDArray, values: NDArray, weight: NDArray, basis: RationalBasis) -> NDArray:
     """Return better, stable poles by one step of relaxed vector fitting (Gustavsen, 2006).
 
     The values F (frequencies, responses) are written as N / σ, where the numerators N and the
@@ -492,13 +424,7 @@ def _relocate(
     matrix = np.concatenate([*equations, relaxation[None]])
     target = np.zeros(len(matrix))
     target[-1] = np.sqrt(energy)
-    solution = _solve_scaled(matrix, target)
-
-    # The zeros of σ = c (s − A)⁻¹ b + d are the eigenvalues of A − b c / d.
-    a, b = realisation(basis.poles)
-    c = solution[:-1]
-    d = solution[-1] if abs(solution[-1]) > 1e-8 else 1e-8
-    return _stable(np.linalg.eigvals(a - np.outer(b, c) / d), min_damping)
+    return stable_zeros(basis.poles, _solve_scaled(matrix, target))
 
 
 def _eliminate_numerator(numerator: NDArray, sigma_terms: NDArray, weight: NDArray) -> NDArray:
@@ -516,13 +442,19 @@ def _eliminate_numerator(numerator: NDArray, sigma_terms: NDArray, weight: NDArr
     return triangle[sigma, sigma]
 
 
-def _stable(values: NDArray, min_damping: float) -> NDArray:
-    """Return poles, one of each pair, mirrored to the left and with a minimum damping ratio."""
-    values = np.asarray(values, dtype=complex)
-    decay = np.maximum(np.abs(values.real), min_damping * np.abs(values))
-    real = np.abs(values.imag) < 1e-9 * np.abs(values)
-    pairs = ~real & (values.imag > 0)
-    return np.concatenate([-decay[real] + 0j, -decay[pairs] + 1j * values.imag[pairs]])
+def stable_zeros(poles: NDArray, sigma: NDArray, min_damping: float = MIN_DAMPING) -> NDArray:
+    """Return the zeros of σ, one of each pair, mirrored to the left and with a minimum damping.
+
+    `sigma` has the coefficients c of the partial fractions of `poles`, and then the constant d.
+    The zeros of σ = c (s − A)⁻¹ b + d are the eigenvalues of A − b c / d.
+    """
+    a, b = realisation(poles)
+    d = sigma[-1] if abs(sigma[-1]) > 1e-8 else 1e-8
+    zeros = np.linalg.eigvals(a - np.outer(b, sigma[:-1]) / d).astype(complex)
+    decay = np.maximum(np.abs(zeros.real), min_damping * np.abs(zeros))
+    real = np.abs(zeros.imag) < 1e-9 * np.abs(zeros)
+    pairs = ~real & (zeros.imag > 0)
+    return np.concatenate([-decay[real] + 0j, -decay[pairs] + 1j * zeros.imag[pairs]])
 
 
 def weighted_parts(matrix: NDArray, weight: NDArray) -> NDArray:

@@ -6,10 +6,9 @@ Theory: docs/theory/fmu_model.md#frequency-dependent-forces
 from __future__ import annotations
 
 import operator
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from itertools import compress
-from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -29,6 +28,7 @@ from model.state_space.excitation import LONG_SHIFT, ExcitationFit, WaveForce, f
 from model.state_space.lead_time import fit_with_lead
 from model.state_space.radiation.fit import RadiationFit, fit_radiation
 from model.state_space.remainder import (
+    Caller,
     RemainderFitter,
     Searches,
     line_loads,
@@ -50,7 +50,6 @@ RADIATION_STEP, WAVE_STEP = 0.01, 0.003
 NEAR_BAND = 1.2
 SPEED_RATE = "force_rotor_speed_velocity"
 """The signal that holds the angular acceleration of a controlled rotor."""
-Caller = Callable[..., Any]
 """Returns the result of a function, given that function and its arguments."""
 
 
@@ -302,11 +301,12 @@ def reduce_equations(
     like : Reduction, optional
         The reduction at another operating point, whose fits of radiation and waves are reused.
     call : callable
-        Calls the fits of radiation and waves with their arguments, and may do so through a cache.
+        Calls each fit with its arguments, and may do so through a cache.
     """
     indices = list(columns.values())
     wave_loads = waves.loads(equations, waves.omega, indices)
-    fitter = RemainderFitter(equations, waves.omega, wave_loads, like.searches if like else None)
+    similar = like.searches if like else None
+    fitter = RemainderFitter(equations, waves.omega, wave_loads, similar, call)
     remainder = fitter.remainder()
     rotor = fitter.rotor() if fit_rotor else None
     wind_lag = fitter.wind_lag() if equations.wind_lag else None

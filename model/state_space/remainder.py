@@ -9,11 +9,12 @@ Theory: docs/theory/fmu_model.md#frequency-dependent-forces
 
 from __future__ import annotations
 
+import operator
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
 from itertools import compress
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -28,7 +29,8 @@ from model.state_space.equations import (
     force_signals,
     motion_signals,
 )
-from model.state_space.rational import RationalFit, fit_proper, realisation
+from model.state_space.proper import fit_proper
+from model.state_space.rational import RationalFit, realisation
 from model.state_space.sensitivity import SMALL, excited
 from model.turbine.control.tangent import SENSED, SIGNALS
 
@@ -54,6 +56,8 @@ class PoleSearch(NamedTuple):
 
 Searches = Mapping[str, PoleSearch]
 """The searches of an operating point, by their fit and input."""
+Caller = Callable[..., Any]
+"""Calls a fit with its arguments, and may do so through a cache."""
 
 
 class RemainderFitter:
@@ -81,6 +85,7 @@ class RemainderFitter:
         omega: NDArray,
         wave_loads: NDArray,
         similar: Searches | None = None,
+        call: Caller = operator.call,
     ) -> None:
         """Solve the equations for all excitations, and weight each load by its effect on them.
 
@@ -91,6 +96,7 @@ class RemainderFitter:
         """
         self.equations = equations
         self.omega = omega
+        self.call = call
         self.searches = dict(similar or {})
         self.first_wind = wave_loads.shape[2]
         loads = np.concatenate([wave_loads, equations.wind_loads(omega)], axis=2)
@@ -225,9 +231,8 @@ class RemainderFitter:
             search = _resonant_poles if resonant and matters.any() else _fewest_poles
             key = f"{prefix}_{name}"
             similar = self.searches.get(key)
-            self.searches[key] = search(
-                self.omega, values[:, matters, k], weight[:, matters], similar
-            )
+            terms = values[:, matters, k], weight[:, matters]
+            self.searches[key] = PoleSearch(*self.call(search, self.omega, *terms, similar))
             fit = self.searches[key].fit
 
             # The state space [[A, B], [C, D]] from this input to the outputs that matter.
