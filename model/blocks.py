@@ -10,14 +10,13 @@ from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
-from scipy.linalg import block_diag, matrix_balance, schur
+from scipy.linalg import block_diag, matrix_balance
 
 from model.conventions import freeze
 from model.describe import brief_repr
 from model.frequencies import cached_by_grid
 from model.reuse import cached_property
-
-_CHUNK = 100_000  # complex states that are solved at a time; they fit the processor's cache
+from model.triangular import TriangularForm, reachable
 
 Signals = Mapping[str, str]
 """SI units by the name of the signal, in the order of the rows or columns."""
@@ -54,74 +53,16 @@ class Block:
 
     @cached_by_grid  # the fits of an export ask for one grid many times
     def _response_of_states(self, omega: NDArray) -> NDArray:
-        return _triangular_response(*self._triangular, omega)
+        return self._triangular(omega)
 
     @cached_property
-    def _triangular(self) -> tuple[NDArray, NDArray, NDArray]:
-        return _schur_form(self.a, self.b, self.c)
-
-
-def state_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
-    """Return c (iω - a)⁻¹ b (k, p, m), by the Schur form, which also exists for repeated poles."""
-    return _triangular_response(*_schur_form(a, b, c), omega)
-
-
-def _schur_form(a: NDArray, b: NDArray, c: NDArray) -> tuple[NDArray, NDArray, NDArray]:
-    """Return -a, b and c in states in which a is upper triangular."""
-    if not len(a):
-        return a, b, c
-    balanced, (scale, _) = matrix_balance(a, permute=False, separate=True)
-    upper, basis = schur(-balanced, output="complex")
-    return upper, basis.conj().T @ (b / scale[:, None]), (c * scale) @ basis
-
-
-def _triangular_response(upper: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
-    """Return the frequency response c (iω + upper)⁻¹ b (frequencies, outputs, inputs).
-
-    `upper` is the negated state matrix in triangular form, so no matrix needs to be factorised.
-    """
-    omega = np.atleast_1d(omega)
-    response = np.zeros((len(omega), len(c), b.shape[1]), dtype=complex)
-    if not len(upper):
-        return response
-    chunk_size = max(_CHUNK // max(b.size, 1), 1)
-    for k in range(0, len(omega), chunk_size):
-        states = _back_substitution(upper, b, 1j * omega[k : k + chunk_size])
-        response[k : k + chunk_size] = np.tensordot(c, states, 1).swapaxes(0, 1)
-    return response
-
-
-def _back_substitution(upper: NDArray, right: NDArray, shifts: NDArray) -> NDArray:
-    """Solve (upper + shift I) x = right for all shifts, and return x (states, shifts, inputs).
-
-    `upper` is an upper triangular matrix, and the shifts are the values iω of a frequency response.
-    """
-    out = np.empty((len(upper), len(shifts), right.shape[1]), dtype=complex)
-    flat = out.reshape(len(out), -1)  # a view, so it has the rows that are already solved
-    for i in reversed(range(len(upper))):
-        end = 1 + max(np.flatnonzero(upper[i])[-1:], default=i)  # a filter's row ends early
-        known = (upper[i, i + 1 : end] @ flat[i + 1 : end]).reshape(out.shape[1:])
-        out[i] = (right[i] - known) / (upper[i, i] + shifts[:, None])
-    return out
+    def _triangular(self) -> TriangularForm:
+        return TriangularForm(self.a, self.b, self.c)
 
 
 def numbered(prefix: str, count: int) -> dict[str, str]:
     """Return the names of states that have no physical meaning."""
     return {f"{prefix}_{k + 1}": "-" for k in range(count)}
-
-
-def reachable(a: NDArray, start: ArrayLike) -> NDArray:
-    """Return which variables (n, ...) depend on the starting ones through a matrix (n, n).
-
-    Variable i depends directly on j if a[i, j] is not zero. `start` is a mask (n, ...).
-    """
-    linked = (a != 0) + np.eye(len(a))
-    reached = np.asarray(start)
-    while True:
-        one_step_further = linked @ reached > 0
-        if np.array_equal(one_step_further, reached):
-            return reached
-        reached = one_step_further
 
 
 def connect(blocks: Sequence[Block], inputs: Signals, outputs: Signals) -> Block:

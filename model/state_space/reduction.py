@@ -13,7 +13,7 @@ from itertools import compress
 import numpy as np
 from numpy.typing import NDArray
 
-from model.blocks import Block, Signals, connect, numbered, reachable
+from model.blocks import Block, Signals, connect, numbered
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
 from model.froude import frequency_factor
@@ -41,6 +41,7 @@ from model.state_space.sensitivity import (
     force_targets,
     response_sensitivity,
 )
+from model.triangular import reachable
 from model.turbine.control.tangent import SENSED, generator_speed
 
 # Largest steps [rad/s at full scale]. The wave force needs more, because its delay turns its phase.

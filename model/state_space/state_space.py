@@ -12,9 +12,9 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
-from model.blocks import state_response
 from model.conventions import freeze
 from model.state_space.rational import realisation
+from model.triangular import TriangularForm
 
 _WORST_CONDITION = 1e9  # of the eigenvectors; 7 of the 16 digits of a response then remain
 
@@ -170,7 +170,7 @@ def transfer_functions(system: StateSpace | ModalForm, omega: ArrayLike) -> NDAr
     (frequencies, outputs, inputs) array
         The complex matrices C (iω − A)⁻¹ B + D.
     """
-    return system.d + state_response(system.a, system.b, system.c, omega)
+    return system.d + TriangularForm(system.a, system.b, system.c)(omega)
 
 
 def modal_form(system: StateSpace) -> ModalForm:

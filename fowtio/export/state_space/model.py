@@ -15,7 +15,8 @@ from fowtio.alerts import Alert
 from fowtio.errors import ModelError
 from fowtio.export.state_space.check import ResponseCheck
 from fowtio.formats.matlab import write_mat
-from model.blocks import Block, state_response
+from model.blocks import Block
+from model.triangular import TriangularForm
 
 if TYPE_CHECKING:
     import control
@@ -80,7 +81,7 @@ class LinearModel:
         They are C (iω - A)⁻¹ B + D. The first inputs are the wave elevations, which the model takes
         `time_advance` ahead; a factor exp(iω `time_advance`) gives them the phases of RAOs.
         """
-        response = self.D + state_response(self.A, self.B, self.C, omega)
+        response = self.D + TriangularForm(self.A, self.B, self.C)(omega)
         advance = np.exp(1j * np.atleast_1d(omega) * self.time_advance)
         response[..., : len(self.headings)] *= advance[:, None, None]
         return response

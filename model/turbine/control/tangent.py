@@ -13,8 +13,9 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.blocks import Block, connect, numbered, reachable
+from model.blocks import Block, connect, numbered
 from model.frequencies import cached_by_grid
+from model.triangular import reachable
 from model.turbine.control import time_step as ts
 from model.turbine.control.response import ROTOR_SIGNALS
 from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep, steady_state
