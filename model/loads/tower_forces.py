@@ -57,10 +57,9 @@ def point_loads(forces: Sequence[Force], tower: Tower, frame: Frame) -> Iterator
         point = np.asarray(force.point)
         x, y, height = point - [*frame.position[:2], 0.0]
         if height > tower.base_height and np.hypot(x, y) < _ON_TOWER * tower.length:
-            on_axis = tower_motion(tower, frame, RIGID_ROTOR_DOFS, point - [x, y, 0.0])
-            on_axis_load = np.append(force.force, np.cross([x, y, 0.0], np.asarray(force.force)))
+            translation = tower_motion(tower, frame, RIGID_ROTOR_DOFS, point)[:3]
             name = f"{force.name} on the tower"
-            load = PointLoad(name, RIGID_ROTOR_DOFS, force=on_axis_load @ on_axis)
+            load = PointLoad(name, RIGID_ROTOR_DOFS, force=np.asarray(force.force) @ translation)
             vars(load)["height"] = height
             yield load
 

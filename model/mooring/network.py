@@ -433,11 +433,20 @@ def at_water_level(system: MooringSystem, level: float) -> MooringSystem:
     )
 
 
-def subsystem(system: MooringSystem, lines: ArrayLike) -> tuple[MooringSystem, NDArray]:
+def loaded_fairleads(system: MooringSystem) -> NDArray:
+    """Return the indices of the vessel points that have a mass or a volume."""
+    vessel = system.points["vessel"]
+    return vessel[(system.point_mass[vessel] != 0) | (system.point_volume[vessel] != 0)]
+
+
+def subsystem(
+    system: MooringSystem, lines: ArrayLike, carried: ArrayLike = ()
+) -> tuple[MooringSystem, NDArray]:
     """Return the system of some lines of one design, and the indices of its floaters.
 
     `lines` are indices into the lines of `system`. The result keeps only the points, free bodies
-    and floaters that these lines touch, but at least one floater.
+    and floaters that these lines touch, but at least one floater. It also keeps the vessel points
+    with the indices `carried`.
 
     Raises
     ------
@@ -447,7 +456,7 @@ def subsystem(system: MooringSystem, lines: ArrayLike) -> tuple[MooringSystem, N
     lines = np.asarray(lines, dtype=int)
     ends = np.unique(system.ends[lines])
     bodies = [body for body in system.bodies if np.isin(body, ends).any()]
-    points = np.unique(np.concatenate([ends, *bodies]))
+    points = np.unique(np.concatenate([ends, *bodies, np.asarray(carried, dtype=int)]))
     floaters = np.unique(system.point_floater[np.intersect1d(points, system.points["vessel"])])
     if not len(floaters):
         floaters = np.zeros(1, dtype=int)

@@ -26,7 +26,7 @@ from model.dynamics.modes import DRIFT, Modes, constant_modes
 from model.dynamics.settings import Settings
 from model.dynamics.solve import Solution
 from model.mooring.line_force import DynamicMooring
-from model.mooring.network import MooringSystem, subsystem
+from model.mooring.network import MooringSystem, loaded_fairleads, subsystem
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
@@ -81,8 +81,16 @@ def line_groups(system: MooringSystem | None, names: Sequence[str]) -> list[Line
         lines_by_floaters.setdefault(held_floaters, []).extend(lines)
 
     groups = []
-    for lines in map(np.sort, lines_by_floaters.values()):
-        group_system, floaters = subsystem(system, lines)
+    for held_floaters, unsorted in lines_by_floaters.items():
+        # The masses on a floater belong to its first group alone.
+        loaded = loaded_fairleads(system)
+        carried = loaded[np.isin(system.point_floater[loaded], held_floaters)]
+        lines = np.sort(unsorted)
+        group_system, floaters = subsystem(system, lines, carried)
+        if len(carried):
+            is_left = ~np.isin(np.arange(len(system.point_names)), carried)
+            mass, volume = system.point_mass * is_left, system.point_volume * is_left
+            system = replace(system, point_mass=mass, point_volume=volume)
         dofs = tuple(dof for k in floaters for dof in of_body(names[k], PLATFORM_DOFS))
         groups.append(LineGroup(system=group_system, lines=lines, floaters=floaters, dofs=dofs))
     return groups

@@ -10,14 +10,19 @@ import pytest
 import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.forces import ConstantMatrices, Force, LinearisedForce, LinearTerms, PointForce
+from fowtio.formats.deck.turbine.servodyn import read_structural_control
 from model.dynamics.force import NonlinearForce
 from model.dynamics.rigid_body import RigidBody, joined
+from model.mooring.network import loaded_fairleads, subsystem
+from model.mooring.system import mooring_state
 from model.turbine.aero.nacelle import NacelleDrag
 from model.turbine.control.fixed_speed import FixedSpeed
 from model.turbine.structure.dampers import Damper, damper_contributions
 from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
 from model.turbine.structure.matrices import tower_motion
+from tests.support import ROOT
 from tests.support.openfast_samples import set_value
+from validation.tools.third_party import SHARED
 
 SEA = fowtio.SeaState(significant_height=3.0, peak_period=8.0)
 CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)
@@ -167,6 +172,48 @@ def test_a_mass_at_a_fairlead_is_a_mass_of_the_platform(deck):
     assert loads(fowtio.build(deck / "moordyn.fst"), names) == pytest.approx(expected, rel=2e-3)
 
 
+def test_a_mass_at_a_fairlead_stays_when_its_line_breaks(model):
+    lines = model.mooring
+    (fairlead,) = np.intersect1d(lines.ends[0], lines.points["vessel"])
+    loaded = replace(lines, point_mass=2e5 * (np.arange(len(lines.position)) == fairlead))
+    heave = [
+        mooring_state(subsystem(system, [1, 2], loaded_fairleads(system))[0], np.zeros(6)).force[2]
+        for system in (loaded, lines)
+    ]
+    assert heave[0] - heave[1] == pytest.approx(-2e5 * lines.gravity)
+
+
+def test_a_vertical_force_beside_the_axis_bends_the_tower_as_its_moment(model):
+    frame = model.structure.frame(0.0)
+    beside, on_axis = (
+        tower_motion(model.tower, frame, RIGID_ROTOR_DOFS, np.array([x, 0.0, 50.0]))
+        for x in (4.0, 0.0)
+    )
+    assert -beside[2] == pytest.approx(-on_axis[2] + 4.0 * on_axis[4])
+
+
+@pytest.mark.parametrize(("duration", "force"), [(600.0, 8e5), (9000.0, 0.0), (3e4, -1e5)])
+def test_a_prescribed_force_is_that_of_the_second_half_of_the_run(tmp_path, duration, force):
+    rows = [(0, 0), (100, 8e5), (4000, 8e5), (4001, 0), (9998, 0), (9999, -1e5)]
+    (tmp_path / "force.txt").write_text("".join(f"{t} {f} 0 0 0 0 0\n" for t, f in rows))
+    text = (ROOT / "validation/differential/files/StC.dat").read_text(encoding="utf-8")
+    text = text.replace("1   StC_DOF_MODE", "6   StC_DOF_MODE").replace("unused", "force.txt")
+    path = tmp_path / "StC.dat"
+    # OpenFAST's own files have no blank before this description.
+    path.write_text(text.replace("ForcesCoord", "ForcesCoord- global or local"), encoding="utf-8")
+    control = read_structural_control(path, "platform", duration)
+    assert control.load == pytest.approx([force, 0, 0, 0, 0, 0])
+
+
+@pytest.mark.reference("decks")
+def test_peak_shaving_at_a_fixed_speed_follows_the_estimated_wind():
+    """OpenFAST 5.0.0 with ROSCO holds 1.70° at 12 m/s and 1.69° at 16 m/s, at 6.5 rpm."""
+    folder = SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi"
+    control = fowtio.build(folder / "IEA-22-280-RWT-Semi.fst").controller
+    rotor = FixedSpeed.under_control(6.5 * np.pi / 30, control, 142.0, 0.0, time=600.0)
+    assert np.degrees([rotor.pitch_at(12.0), rotor.pitch_at(16.0)]) == pytest.approx(1.7, abs=0.3)
+
+
 def test_the_drag_of_the_nacelle_is_that_of_aerodyn():
     """NcFdx and NcFdy of OpenFAST 5.0.0 in 10 m/s from 30 degrees."""
     nacelle = NacelleDrag(area=[60.0, 0.7 * 130, 0.4 * 200], centre=np.zeros(3))
@@ -190,8 +237,8 @@ def test_the_linearised_drag_of_the_nacelle_fits_random_gusts():
 
 @pytest.mark.parametrize(("rpm", "pitch"), [(9.0, 0.0), (12.1, 8.0), (14.0, 90.0)])
 def test_a_controller_moves_the_pitch_of_a_fixed_speed_to_a_limit(oc4_folder, rpm, pitch):
-    control = fowtio.read(oc4_folder / "input" / "DISCON.IN").controller.pitch
-    rotor = FixedSpeed.under_control(rpm * np.pi / 30, control, np.radians(8.0), time=600.0)
+    control = fowtio.read(oc4_folder / "input" / "DISCON.IN").controller
+    rotor = FixedSpeed.under_control(rpm * np.pi / 30, control, 63.0, np.radians(8.0), time=600.0)
     assert np.degrees(rotor.fine_pitch) == pytest.approx(pitch, abs=0.1)
 
 

@@ -419,7 +419,7 @@ def _substructure(primary: InputFile) -> SubDyn | None:
 def _servodyn(primary: InputFile) -> ServoDyn | None:
     """Return ServoDyn; None without it or without its file, which the input coverage reports."""
     path = primary.optional_file("ServoFile") if primary.integer("CompServo", 0) else None
-    return read_servodyn(path) if path else None
+    return read_servodyn(path, primary.number("TMax", 0.0)) if path else None
 
 
 def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]:

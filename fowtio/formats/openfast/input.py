@@ -568,8 +568,8 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
     for i, part in enumerate(parts[1:], start=1):
         if part[0] in "\"'" or _is_number(part) or (part.lower() in _FLAGS and i < 4):
             continue
-        if _NAME.fullmatch(part):
-            return parts[:i], part
+        if _NAME.fullmatch(name := part.removesuffix("-")):  # the description's dash may touch it
+            return parts[:i], name
         # OpenFAST ignores what an edit has left between the value and its described name.
         for j in (i + 1, i + 2) if _REMNANT.fullmatch(part) else ():
             if parts[j + 1 : j + 2] == ["-"] and _NAME.fullmatch(parts[j]):

@@ -28,7 +28,7 @@ from model.dynamics.equilibrium import FreeDrift
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
-from model.mooring.network import subsystem
+from model.mooring.network import loaded_fairleads, subsystem
 from model.mooring.system import mooring_state
 from model.sizing.broken_line import line_failures, rest_position, seen_from, steady_load
 
@@ -99,7 +99,7 @@ def broken_lines(
             yield BrokenLine(name=name, remaining=remaining, extremes={}, alerts=(alert,))
             continue
 
-        mooring, _ = subsystem(model.mooring, remaining)
+        mooring, _ = subsystem(model.mooring, remaining, loaded_fairleads(model.mooring))
         damaged = replace(model, mooring=mooring)
         remaining_ropes = np.flatnonzero(np.isin(remaining, ropes))
         extremes, alerts = {}, []

@@ -30,6 +30,7 @@ from fowtio.openfast.input_files import MAIN, STRUCTURAL_CHANNELS
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hydro.strip.members import ballast_slices
+from model.mooring.network import loaded_fairleads
 from model.mooring.system import mooring_state
 from model.turbine.linearisation.finite_steps import MAP_STEP
 
@@ -158,11 +159,24 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
         run.set(MAIN, {"MooringFile": f'"{path.name}"'})
 
 
+def set_platform(run: RunInput, deck: Deck) -> None:
+    """Add HydroDyn's ballast to ElastoDyn's platform, and the masses that MAP++ would omit."""
+    bodies = [*ballast_slices(deck.hydrodyn.fillings, deck.density)] if deck.hydrodyn else []
+    if (lines := deck.mooring) is not None and run[MAIN].integer("CompMooring") == 1:
+        bodies += (
+            RigidBody(mass=lines.point_mass[k], centre=lines.position[k], inertia=np.zeros((3, 3)))
+            for k in loaded_fairleads(lines)
+            if lines.point_mass[k]
+        )
+    if bodies:
+        run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, *bodies])))
+
+
 def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
     """Change HydroDyn's input of a run so that it can be linearised.
 
-    Convolution and quadratic drag are removed, the members get longer elements to save time, and
-    the ballast becomes part of ElastoDyn's platform.
+    Convolution, quadratic drag and ballast are removed, and the members get longer elements to save
+    time.
     """
     if deck.hydrodyn is None:
         return
@@ -188,9 +202,8 @@ def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
         bodies = source.integer("NBody")
         rows = 6 * bodies if source.integer("NBodyMod") == 1 else 6
         text = set_matrix(text, "AddBQuad", np.zeros((rows, 6 * bodies)))
-    if ballast := ballast_slices(deck.hydrodyn.fillings, deck.density):
-        text = set_table(text, "NFillGroups", [])  # HydroDyn linearises filled members wrongly
-        run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, *ballast])))
+    if deck.hydrodyn.fillings:  # HydroDyn linearises filled members wrongly
+        text = set_table(text, "NFillGroups", [])
 
     # Potential-flow members without marine growth add only drag, so they can be removed.
     members = source.table("NMembers")

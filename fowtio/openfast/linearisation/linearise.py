@@ -310,6 +310,7 @@ def _prepare_job(model: Model, study: Study, deck: Deck, request: _Request, fold
     if request.system == "whole":
         inputs.set_moorings(run, deck)
         inputs.set_hydrodynamics(run, deck)
+        inputs.set_platform(run, deck)
     elif request.system == "turbine":
         inputs.set_springs(run, springs(model, point))
     else:

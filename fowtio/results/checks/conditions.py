@@ -487,6 +487,9 @@ def _operation(model: Model) -> Iterator[Finding]:
                 f" there is {pitch:.3g}°. It is usually near 0°.",
             )
 
+    elif controller.initial_speed == controller.torque.rated_speed:
+        return  # a constant torque has no rated values
+
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
     velocity_scale = model.time_scale  # Froude scaling
     power_density = rating.rated_power / (np.pi * radius**2)

@@ -141,7 +141,7 @@ def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """
     side, keel = cube_side(model.hydro), member_draft(model)
     freeboard = max(model.tower.base_height, 0.0)
-    for k in mooring.points["vessel"]:
+    for k in np.intersect1d(mooring.points["vessel"], mooring.ends):
         name = mooring.point_names[k]
         x, y, z = mooring.position[k]
         if z > freeboard + 0.01 or (keel > 0 and z < -1.2 * keel):

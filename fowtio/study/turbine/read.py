@@ -591,5 +591,6 @@ def _operation_of_deck(
     is_held = condition.state == "fixed speed" and GENERATOR not in (study.dofs or ())
     if speed and is_held and controller.pitch is not None:
         start, time = condition.initial_pitch, deck.duration / 2
-        return FixedSpeed.under_control(speed, controller.pitch, start, time), table
+        radius = deck.elastodyn.structure.rotor.diameter / 2
+        return FixedSpeed.under_control(speed, controller, radius, start, time), table
     return controller, table

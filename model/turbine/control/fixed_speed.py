@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from model.turbine.aero.performance import RotorDerivatives, RotorPerformance
-from model.turbine.control.controller import PitchControl
+from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
 
 
@@ -31,23 +31,36 @@ class FixedSpeed(RotorSchedule):
 
     @classmethod
     def under_control(
-        cls, speed: float, control: PitchControl, initial_pitch: float, time: float
+        cls,
+        speed: float,
+        controller: RotorController,
+        radius: float,
+        initial_pitch: float,
+        time: float,
     ) -> FixedSpeed:
-        """Return the rotor after its pitch control has acted for a `time` [s].
+        """Return a rotor of a `radius` [m] after its pitch control has acted for a `time` [s].
 
         The speed error is constant, so the integrator moves the pitch steadily to a limit. Only
         at the reference speed do the blades keep their `initial_pitch` [rad].
         """
+        control = controller.pitch
+        assert control is not None
         proportional, integral = (
             np.interp(initial_pitch, control.schedule, gains)
             for gains in (control.proportional, control.integral)
         )
         pitch = initial_pitch + (proportional + integral * time) * (control.speed - speed)
-        return replace(
+        rotor = replace(
             cls.at_pitch(speed, float(np.clip(pitch, control.fine, control.highest))),
             minimum_wind=tuple(control.minimum_wind.tolist()),
             minimum_pitch=tuple(control.minimum_pitch.tolist()),
         )
+        estimator, ratio = controller.estimator, controller.torque.tip_speed_ratio
+        if estimator is None or estimator.kind == "filter" or not ratio:
+            return rotor
+        # An observer takes the constant speed for a balance with the generator's torque. In any
+        # wind, it therefore estimates the one in which this speed has the optimal tip-speed ratio.
+        return cls.at_pitch(speed, rotor.pitch_at(speed * radius / ratio))
 
     def pitch_at(self, wind_speed: float) -> float:
         """Return the blade pitch [rad] at a wind speed [m/s]."""

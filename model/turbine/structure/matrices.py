@@ -296,7 +296,9 @@ def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: Arra
 def tower_motion(tower: Tower, frame: Frame, dofs: Sequence[str], position: NDArray) -> NDArray:
     """Return the motion (6, dofs) of a point (3,) on the tower, both in the platform's frame."""
     rigid = Frame(tuple(position)).motion(PLATFORM_DOFS, dofs)
-    return rigid + tower_bending(tower, frame, dofs, position[2:])[0]
+    (bending,) = tower_bending(tower, frame, dofs, position[2:])
+    arm = np.append(position[:2] - np.asarray(frame.position)[:2], 0.0)
+    return rigid + Frame(tuple(arm)).motion(PLATFORM_DOFS) @ bending
 
 
 def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: float) -> NDArray:

@@ -417,9 +417,7 @@ SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "differs": lambda file, item: len(_of_blades(file, item, read_bytes)) > 1,
     "other_stiffness": lambda file, item: len(_of_blades(file, item, _elastic_values)) > 1,
     "imbalance": lambda file, item: np.ptp(np.log([*_of_blades(file, item, _static_moment)])),
-    "varies": lambda file, item: any(
-        np.ptp(prescribed_loads(path), axis=0).any() for path in file.named_files(item)
-    ),
+    "varies": lambda file, item: _varies(file, item),
     "repeated": lambda file, item: any(
         key(other.name) == key(item.name) and other.line < item.line for other in file.items
     ),
@@ -429,6 +427,14 @@ SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "column": lambda file, item: _Lookup(file.column),
     "given": lambda file, item: _Lookup(lambda name: name in file.values or name in item.row),
 }
+
+
+def _varies(file: _File, item: Item) -> bool:
+    """Return whether a prescribed load changes in the second half of the run."""
+    duration = _Scope(file, item)["TMax"]
+    duration = duration if isinstance(duration, float) else 0.0
+    series = (prescribed_loads(path, duration) for path in file.named_files(item))
+    return any(np.ptp(loads, axis=0).any() for loads in series)
 
 
 def _value(texts: Sequence[str]) -> float | str:

@@ -37,7 +37,7 @@ A condition is a Python expression. `x` is the value, `exists` says whether it n
 `aerodyn14` whether that file is of AeroDyn 13 or 14,
 `differs` and `other_stiffness` whether that file has other contents than the one of blade 1, and
 other values apart from the mass, `imbalance` is the relative difference of their static moments,
-`varies` says whether the file of a prescribed force is not constant in its second half,
+`varies` says whether a prescribed force is not constant in the second half of the run,
 `repeated` says whether an earlier line has the same name, and `has_controller` whether fowtio has
 the deck's controller. `on_floater` and `is_free` tell what a point, rod or body of MoorDyn is
 attached to. Other names are inputs, without their parentheses, of the same table row, the

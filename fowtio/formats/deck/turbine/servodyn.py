@@ -26,6 +26,7 @@ _INDEPENDENT, _OMNI_XY, _OMNI_XYZ, _LIQUID, _PRESCRIBED = (
     5,
     6,
 )  # StC_DOF_MODE of version 5
+_INSTANTS = 1000  # fewest samples of a prescribed load
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -143,8 +144,8 @@ class ServoDyn:
         return self.discon is not None and self.discon.path == self.path
 
 
-def read_servodyn(path: str | Path) -> ServoDyn:
-    """Return structural control and controller of a ServoDyn file.
+def read_servodyn(path: str | Path, duration: float = 0.0) -> ServoDyn:
+    """Return structural control and controller of a ServoDyn file, for a run's `duration` [s].
 
     Raises
     ------
@@ -171,7 +172,7 @@ def read_servodyn(path: str | Path) -> ServoDyn:
         controls=tuple(
             control
             for file, part in control_files(deck)
-            if (control := read_structural_control(file, part)) is not None
+            if (control := read_structural_control(file, part, duration)) is not None
         ),
         controller=controller,
         controller_input=controller_input,
@@ -224,13 +225,17 @@ def _existing(deck: InputFile, name: str, text: str) -> Path:
     return path
 
 
-def read_structural_control(path: str | Path, part: str = "platform") -> StructuralControl | None:
+def read_structural_control(
+    path: str | Path, part: str = "platform", duration: float = 0.0
+) -> StructuralControl | None:
     """Return the mass or the steady load of a structural-control file.
 
     Parameters
     ----------
     part : str
         Part of the turbine that carries it.
+    duration : float
+        Of the run [s]; see `prescribed_loads`.
 
     Returns
     -------
@@ -267,7 +272,7 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     elif mode == _PRESCRIBED:
         total_mass = 0.0
         free_mass = [0.0] * 3
-        load = prescribed_loads(deck.file("PrescribedForcesFile")).mean(axis=0)
+        load = prescribed_loads(deck.file("PrescribedForcesFile"), duration).mean(axis=0)
         name = "PrescribedForcesCoord"
         name += "Sys" if deck.has(f"{name}Sys") else ""  # both spellings are in use
         follows = deck.integer(name) == 2
@@ -290,17 +295,19 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     )
 
 
-def prescribed_loads(path: Path) -> np.ndarray:
-    """Return samples (instants, 6) of the second half of a series of loads; raise FormatError.
+def prescribed_loads(path: Path, duration: float) -> np.ndarray:
+    """Return samples (instants, 6) of the loads in the second half of a run; raise FormatError.
 
-    The analysis is stationary, so a ramp or a pulse at the start does not count.
+    The analysis is stationary, so a ramp or a pulse at the start does not count. A `duration` [s]
+    of zero stands for that of the series. Its last row holds to the end of a longer run.
     """
     lines = [re.split("[#!%]", line)[0] for line in read_lines(path)]
     table, _ = number_table(path, lines, 1, [7], "time, three forces and three moments")
     if not len(table):
         raise FormatError(path, expected="rows of time, forces and moments", found="none")
     time, *loads = table.T
-    instants = np.linspace((time[0] + time[-1]) / 2, time[-1], 2 * len(time))
+    end = duration or time[-1]
+    instants = np.linspace(end / 2, end, 2 * len(time) + _INSTANTS)
     return np.column_stack([np.interp(instants, time, load) for load in loads])
 
 

@@ -77,6 +77,6 @@ rows:
   of: StC_DOF_MODE
 - not_modelled: PrescribedForcesFile
   when: StC_DOF_MODE == (6 if given.StC_Omni_M else 4) and varies
-  text: The load is the mean of the second half of this series. Its variation is missing.
+  text: The load is the mean of this series in the second half of the run. Its variation is missing.
 - used: PrescribedForces{Coord,CoordSys,File}
   when: StC_DOF_MODE == (6 if given.StC_Omni_M else 4)
