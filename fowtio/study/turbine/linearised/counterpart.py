@@ -30,7 +30,7 @@ from model.turbine.linearisation.finite_steps import (
     weight_slopes,
 )
 from model.turbine.linearisation.turbine import euler_axes
-from model.turbine.structure.contributions import hydrostatic_contribution
+from model.turbine.structure.contributions import fairlead_inertia, hydrostatic_contribution
 from model.turbine.structure.frame import Frame
 
 TENSION_RTOL = 0.02  # it stands for 1 m of depth on catenaries, and includes MoorDyn's segments
@@ -122,8 +122,10 @@ class Counterpart:
         system, state = self.system, self._mooring_state
         if state is None:
             return ConstantMatrices("no moorings", system.turbine.dofs)
+        assert self.model.mooring is not None
+        mass = fairlead_inertia(self.model.mooring).mass
         lines = ConstantMatrices(
-            "lines", PLATFORM_DOFS, stiffness=state.stiffness, force=state.force
+            "lines", PLATFORM_DOFS, mass=mass, stiffness=state.stiffness, force=state.force
         )
         return self._moved(_in_fixed_axes(lines, attitude_rate(state.offset[3:])))
 
