@@ -302,12 +302,12 @@ def design_points(
     ]
 
 
-def variant_point(model: Model, reference: OperatingPoint) -> OperatingPoint:
+def variant_point(model: Model, reference: OperatingPoint, operation: Operation) -> OperatingPoint:
     """Return the operating point of a changed floater, reusing the turbine of a `reference`.
 
     The turbine is not linearised again at the new heel, which makes this fast but approximate.
+    The `operation` may differ from that of the reference in its current only.
     """
-    operation = reference.operation
     turbine = reference.mounted_turbine
     with _as_model_error(model, mooring=True):
         system = equations_of_motion(model, operation, turbine)

@@ -25,16 +25,18 @@ from model.loads.statistics import statistics
 from model.system.designs import solve_designs
 
 
-def analyse_variant(model: Model, reference: LoadCaseResult) -> LoadCaseResult:
-    """Solve the load case of a reference result for another floater, approximately.
+def analyse_variant(
+    model: Model, reference: LoadCaseResult, case: LoadCase | None = None
+) -> LoadCaseResult:
+    """Solve a reference result approximately for another floater, or in other waves or current.
 
     The linearised turbine, the frequency grid and the rotor simulation are those of the reference.
     There are no resultants, and the extremes do not cover `locked_rotors`. See `analyse` for the
     errors.
     """
-    case = reference.case
+    case = case or reference.case
     check_headings(model, [case])
-    point = variant_point(model, reference.point)
+    point = variant_point(model, reference.point, case.operation)
     batch = Batch(
         model=model,
         settings=reference.settings,

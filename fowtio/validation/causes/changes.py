@@ -34,6 +34,11 @@ _DRIFT_PATTERNS = ("*.12d", "*.11d", "*.10d", "*.qtf", "*.9", "*.8")  # the most
 _SEAS_OF_HS = ("jonswap", "pierson_moskowitz")
 _SPREADING = 4.0  # exponent s, usual for a wind sea (DNV-RP-C205)
 _OF_WIND = ("turbulence", "yaw error", "wind direction", "wind shear")
+OF_THE_WATER = (
+    *("second-order wave forces", "drag above still water", "line dynamics"),
+    *("current", "wave heading", "wave spreading", "wave height"),
+)
+"""The subjects whose trials share the turbine and its simulation."""
 TYPICAL_SUBJECTS = {
     MOTIONS: (
         *("second-order wave forces", "free motions of the platform", "drag above still water"),

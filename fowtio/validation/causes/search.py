@@ -14,15 +14,18 @@ import numpy as np
 
 from fowtio.alerts import FAIL, first_few
 from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.variants import analyse_variant
 from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
 from fowtio.study.building.model import build
 from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.causes.changes import (
+    OF_THE_WATER,
     TYPICAL_SUBJECTS,
     StudyChange,
     VariedCondition,
@@ -33,7 +36,8 @@ from fowtio.validation.causes.changes import (
 from fowtio.validation.causes.misfit import Misfit, misfit_of
 from fowtio.validation.criteria import failing_groups
 from fowtio.validation.results import Cause, CauseSearch, Improvement, Validation
-from model.dynamics.settings import MINIMUM_COUNTS, Settings
+from model.dynamics.settings import MINIMUM_COUNTS
+from model.reuse import cached_property
 
 MOST_TRIALS = 30  # fast predictions for one load case
 _REFINEMENTS = 3  # secant steps for the value of a condition
@@ -124,21 +128,35 @@ class _Experiments:
             realisations=2 * MINIMUM_COUNTS["realisations"],
             del_method="dirlik",
             standard_errors=False,
+            all_locked_rotors=False,
         )
         case = self.points.named_case(self.comparison.case)
         self.unchanged = self._solved(StudyChange(subject="", setting="", case=case))
         self.misfit = misfit_of(self.comparison, self.unchanged)
         self.before = self.misfit.predicted(self.unchanged)
 
-    def _assembled(self, change: StudyChange, settings: Settings) -> OperatingPoints:
+    def _model(self, change: StudyChange) -> Model:
         if change.study is not None and change not in self.models:
             built = build(replace(change.study, cases=(change.case,)))
             self.models[change] = built.with_changes_of(self.points.model)
-        return assemble_model(self.models.get(change, self.points.model), [change.case], settings)
+        return self.models.get(change, self.points.model)
 
     def _solved(self, change: StudyChange) -> LoadCaseResult:
+        # No check is of an extreme, and only the extremes of design need locked rotors.
+        case = replace(change.case, safety=0.0)
         with silenced():
-            return solve_cases(self._assembled(change, self.settings))[0]
+            (result,) = solve_cases(assemble_model(self._model(change), [case], self.settings))
+        return replace(result, case=change.case)
+
+    def _with_same_turbine(self, model: Model, case: LoadCase) -> np.ndarray:
+        """Return the values (checks,) with the turbine of the unchanged load case."""
+        with silenced():
+            return self.misfit.predicted(analyse_variant(model, self.unchanged, case))
+
+    @cached_property
+    def _before_with_same_turbine(self) -> np.ndarray:
+        """The values from which such trials start, so that their approximation cancels."""
+        return self._with_same_turbine(self.unchanged.model, self.unchanged.case)
 
     def _shift(self, change: StudyChange) -> np.ndarray | None:
         """Return by how much a change moves the model's values (checks,); None if it fails."""
@@ -146,7 +164,11 @@ class _Experiments:
         count = f"trial {self.trials} of at most {MOST_TRIALS}"
         log.info(f"seeking the cause in {self.comparison.case}, {count}: {change.subject}")
         try:
-            shift = self.misfit.predicted(self._solved(change)) - self.before
+            if change.subject in OF_THE_WATER:
+                after = self._with_same_turbine(self._model(change), change.case)
+                shift = after - self._before_with_same_turbine
+            else:
+                shift = self.misfit.predicted(self._solved(change)) - self.before
         except FowtioError:
             self.unsolved.append(change.setting)
             return None
@@ -245,7 +267,7 @@ class _Experiments:
         needs_drag = any(check.quantity == "same_waves" for check in original.checks)
         try:
             with silenced():
-                points = self._assembled(change, self.points.settings)
+                points = assemble_model(self._model(change), [change.case], self.points.settings)
                 after = validate_reference(points, original.reference, quadratic_drag=needs_drag)
         except FowtioError:
             self.unsolved.append(change.setting)
