@@ -262,13 +262,13 @@ class _Evaluator:
         # The margins include the damping that drag gives in these load cases.
         speeds = [point.wind_speed for point in self.points]
         drags = [_drag_damping(results, speed) for speed in speeds]
+        turbine = controlled_turbine(model)
+        assert turbine is not None
+        rotor = turbine.rotor(model)  # all wind speeds and load cases share its tables
         margins = []
         for point, loop, drag in zip(self.points, self.loops, drags, strict=True):
-            # Only the new controller is linearised again; `loop` keeps the linear floater and
-            # rotor.
-            wind = point.rotor_in_wind
-            rotor = replace(wind.rotor, controller=model.controller)
-            controller = replace(wind, rotor=rotor).tangent.controller
+            # Only the new controller is linearised again; `loop` keeps the floater and the rotor.
+            controller = replace(point.rotor_in_wind, rotor=rotor).tangent.controller
             if not _is_pitching(controller):
                 text = f"the rotor finds no steady state at {point.wind_speed:g} m/s"
                 raise ModelError(f"{text}; choose a lower omega or zeta")
