@@ -119,7 +119,7 @@ def test_the_static_stiffness_acts_on_modes_and_response(page, kind):
     ("force", "text"),
     [
         (ConstantMatrices("stay", ["tower_ss2"], stiffness=[[1e6]]), "No result includes"),
-        (ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "tower loads lack"),
+        (ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "not one load at one height"),
         (IteratedSpring(damping=[[-3e6]]), "Surge is unstable"),
         (IteratedSpring(stiffness=[[-3e5]]), "statically unstable in surge"),
     ],

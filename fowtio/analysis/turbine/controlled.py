@@ -461,17 +461,19 @@ class _ClosedLoop:
             in_wind = replace(in_wind, refinement=_STEADY_REFINEMENT, lead=_STEADY_LEAD)
             means, response = linear_rotor(in_wind, WIND_FREQUENCIES / self.rotor.time_scale)
             levels, mean_errors = np.zeros(1), np.zeros((GROUPS, len(means)))
-            realisations = self.settings.realisations or _STEADY_RECORDS
         else:
             estimates = _at_fixed_hub(in_wind, self.spectra, self.settings)
             response, means, levels, mean_errors, std_error = estimates
-            realisations = _needed_records(std_error, self.settings)
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
                 "gains, or the omega and zeta of their tuning; ROSCO's pitch gains are negative."
             )
         self._derivatives(means, in_wind.speed)  # raises an error outside the rotor table
+        if self.spectra is None:
+            realisations = self.settings.realisations or _STEADY_RECORDS
+        else:
+            realisations = _needed_records(std_error, self.settings)
         return ControlledPoint(
             in_wind=in_wind,
             response=response,

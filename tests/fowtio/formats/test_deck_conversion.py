@@ -129,6 +129,8 @@ def test_moordyn_keeps_segments_coefficients_and_time_step(fst):
 @pytest.mark.extended
 def test_structural_control_modes_are_renumbered(fst, old, new):
     text = builder.damper_text(mode=old, masses=(2e4, 2e4, 0))
+    text += '1 PrescribedForcesCoord - global\n"force.txt" PrescribedForcesFile - series\n'
+    fst.with_name("force.txt").write_text("0 0 0 0 0 0 0\n", encoding="utf-8")
     builder.add_control(fst, nacelle={"damper.dat": text})
     samples.set_value(fst.with_name("ElastoDyn.dat"), "BlPitch(2)", "18")
     samples.to_version(fst, 4)

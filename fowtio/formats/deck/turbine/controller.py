@@ -19,6 +19,8 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
     loop off. These switches are ignored in other states, so that a study can still operate a
     turbine that the deck parks.
     """
+    for name in ("VS_RtGnSp", "VS_SlPc") if servodyn.torque_curve else ():
+        read_input(servodyn.path).positive(name)  # raises FormatError, as OpenFAST refuses zero
     curve = _curve_control(servodyn.torque_curve, gear_ratio) if servodyn.torque_curve else None
     operating = condition.state == "operating"
     held_pitch = condition.held_pitch

@@ -193,10 +193,10 @@ def _variable_speed(deck: InputFile) -> VariableSpeed:
     """Return ServoDyn's inputs of the simple variable-speed control in SI units."""
     rpm = np.pi / 30
     return VariableSpeed(
-        rated_speed=deck.positive("VS_RtGnSp") * rpm,
+        rated_speed=deck.number("VS_RtGnSp") * rpm,
         rated_torque=deck.number("VS_RtTq"),
         optimal_gain=deck.number("VS_Rgn2K") / rpm**2,
-        slip=deck.positive("VS_SlPc") / 100,
+        slip=deck.number("VS_SlPc") / 100,
         efficiency=deck.number("GenEff", 100.0) / 100,
     )
 
