@@ -191,7 +191,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monk
     assert replace(deck, servodyn=constant).has_torque_curve
     study = fowtio.load(deck.path)
     table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
-    monkeypatch.setattr("fowtio.formats.deck.deck.read_servodyn", lambda path: simple)
+    monkeypatch.setattr("fowtio.formats.deck.deck.read_servodyn", lambda *_: simple)
     assert build_model(study).closed_loop  # AeroDyn's blades suffice
     model = build_model(replace(study, rotor=table))
     rotor = model.turbines[0].rotor(model)

@@ -19,9 +19,11 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
     loop off. These switches are ignored in other states, so that a study can still operate a
     turbine that the deck parks.
     """
-    for name in ("VS_RtGnSp", "VS_SlPc") if servodyn.torque_curve else ():
-        read_input(servodyn.path).positive(name)  # raises FormatError, as OpenFAST refuses zero
-    curve = _curve_control(servodyn.torque_curve, gear_ratio) if servodyn.torque_curve else None
+    law = servodyn.torque_curve
+    if law and min(law.rated_speed, law.slip) <= 0:
+        name = "VS_RtGnSp" if law.rated_speed <= 0 else "VS_SlPc"
+        raise read_input(servodyn.path).error(name, f"a number above zero for {name}")
+    curve = _curve_control(law, gear_ratio) if law else None
     operating = condition.state == "operating"
     held_pitch = condition.held_pitch
     if servodyn.discon is None:
