@@ -235,6 +235,13 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
     return cached
 
 
+def forget_grids(instance: object) -> None:
+    """Free the results that an object keeps for its methods with `cached_by_grid`."""
+    for name in [name for name in vars(instance) if name.endswith(("_grids", "_points"))]:
+        if isinstance(vars(instance)[name], dict):
+            del vars(instance)[name]
+
+
 def midpoints(values: NDArray) -> NDArray:
     """Return the means (n - 1, ...) of adjacent values (n, ...)."""
     return (values[1:] + values[:-1]) / 2

@@ -22,7 +22,7 @@ from hypothesis import HealthCheck, settings
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.frequencies import load_case_grid
-from fowtio.results.study_results import LabelledResult
+from fowtio.results.case_result import LabelledResult
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices

@@ -16,7 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic, mounted_on_floater, turbine_model
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
-from fowtio.cache import content_key, memory_cached
+from fowtio.cache import content_key, forget, memory_cached
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log
 from model.conventions import PLATFORM_DOFS
@@ -222,6 +222,13 @@ class OperatingPoint:
     ) -> Excitation:
         """Return the `input_spectra` of seas and of this wind at frequencies (n,) [rad/s]."""
         return self.system.linear_turbine.excitation(omega, seas, self.wind, headings)
+
+    def release(self) -> None:
+        """Free the tables with which load cases are solved. A further solution rebuilds them."""
+        self.system.linear_turbine.release()
+        if self.system.mooring is not None:
+            self.system.mooring.line_models.clear()
+        forget("operating point")  # this also frees the points of locked rotors
 
     def rotating(self, response: Response) -> RotatingLoads | None:
         """Return what the rotation adds to the `outputs`; None for a locked rotor or matrices."""

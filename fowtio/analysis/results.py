@@ -7,13 +7,15 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from model.describe import brief_repr
+from model.dynamics.modes import Modes
 from model.dynamics.settings import Settings
-from model.frequencies import Peak
+from model.frequencies import Peak, integration_weights
 from model.hydro.qtf import QTF
 from model.loads.channels import (
     ChannelResponse,
@@ -21,7 +23,7 @@ from model.loads.channels import (
     response_spectra,
     spectra_by_cause,
 )
-from model.loads.line_tension import CableLoads, cable_loads
+from model.loads.line_tension import CableLoads, cable_loads, tension_along
 from model.loads.statistics import Statistics, channel_spectra, stack
 from model.mooring.system import MooringState, mooring_state
 from model.names import suggestion
@@ -51,6 +53,8 @@ class LoadCaseResult:
         None without a controller, and in a steady wind in which the tangent of the rotor holds.
     known_spectra : (c, n) array or None
         The `fixed_frame_spectra`, if the analysis has computed them.
+    known_alerts : tuple of Alert, or None
+        What the checks found in a result whose equations are released.
     """
 
     model: Model
@@ -64,6 +68,7 @@ class LoadCaseResult:
     unresolved_peaks: tuple[Peak, ...] = ()
     rotor: RotorSimulation | None = None
     known_spectra: np.ndarray | None = None
+    known_alerts: tuple[Alert, ...] | None = None
 
     __repr__ = brief_repr
 
@@ -126,6 +131,21 @@ class LoadCaseResult:
             return []
         assert self.mooring is not None
         return cable_loads(system, self.mooring, self.response, self.all_statistics.duration)
+
+    @cached_property
+    def line_tension_std(self) -> np.ndarray | None:
+        """The σ (lines, elements) of the tension along dynamic lines [N]; None without any."""
+        system = self.point.system.mooring
+        if system is None or self.response.lines is None:
+            return None
+        assert self.mooring is not None
+        _, spectra = tension_along(system, self.mooring, self.response)
+        return np.sqrt(spectra @ integration_weights(self.omega))
+
+    @cached_property
+    def modes_with_drag(self) -> Modes:
+        """The natural modes with the linearised drag of this load case."""
+        return self.point.modes_with_drag(self.response)
 
     @property
     def peak_period(self) -> np.ndarray:

@@ -20,6 +20,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.simulated import sampled_wind, turbine_residuals
 from fowtio.errors import ModelError
 from fowtio.progress import log
+from fowtio.scratch import large_array
 from model import fourier
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
@@ -312,7 +313,7 @@ def _wave_record(
 
     chosen = _drawn_headings(variance, rng)
     waves = np.eye(len(sea.heading))[chosen] * elevation[:, None]
-    return PeriodicRecord(period, sea.heading, waves, result.model.time_scale)
+    return PeriodicRecord(period, sea.heading, waves, result.model.time_scale, large_array)
 
 
 def _nyquist_frequency(result: LoadCaseResult, given: Realisation) -> float:

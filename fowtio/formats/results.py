@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 
 import numpy as np
@@ -25,9 +26,9 @@ def variable(dims: str, values: ArrayLike, long_name: str = "", units: str = "")
     return xr.Variable(dims.split(), np.asarray(values), attributes, fastpath=True)
 
 
-def write_netcdf(path: str | Path, data: xr.Dataset) -> None:
-    """Write results as a netCDF-4 file."""
-    write_dataset(path, without_complex(data))
+def write_netcdf(path: str | Path, data: xr.Dataset, rows: Iterable[xr.Dataset] = ()) -> None:
+    """Write results as a netCDF-4 file; see `write_dataset` for the `rows`."""
+    write_dataset(path, without_complex(data), map(without_complex, rows))
 
 
 def read_results(path: str | Path) -> xr.Dataset:

@@ -19,7 +19,8 @@ from fowtio.results.farm import FarmResults, run_farm
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
-from fowtio.results.study_results import StudyResults, run_study
+from fowtio.results.study_results import StudyResults, build, solve_study
+from fowtio.scratch import ArrayStore
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study, load
 
@@ -93,7 +94,7 @@ def _run(
         results = run_farm(build_farm(study))
         document = farm_document(results, "report")
     else:
-        results = run_study(study.with_needed_linearisations())
+        results = solve_study(build(study.with_needed_linearisations()), ArrayStore())
         document = run_document(results, sheets=sheets)
         if figures and document.passed:
             explorer_files[EXPLORER] = partial(write_explorer, [results], brief=True)

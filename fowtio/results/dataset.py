@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import json
-from collections.abc import Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 
 import numpy as np
 
@@ -19,9 +19,7 @@ from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.excitation import WIND_INPUTS
-from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass, tabulated
-from model.loads.line_tension import tension_along
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import force_offset_curve, line_profiles
 from model.system.matrices import SystemMatrices
@@ -54,12 +52,16 @@ _STATISTICS = {  # description and unit
 
 
 def study_dataset(
-    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]
+    operating_points: OperatingPoints,
+    loads: Sequence[LoadCaseResult],
+    alerts: Sequence[Alert],
+    *,
+    outline: bool = False,
 ) -> xr.Dataset:
     """Return the results of load cases with their operating points, hull and moorings.
 
     To the dimensions of `case_dataset` it adds operating_point, dof, mode, line and those of the
-    hydrodynamic coefficients.
+    hydrodynamic coefficients. See that function for `outline`.
     """
     operations = [point.operation for point in operating_points.points]
     indices = [operations.index(item.point.operation) for item in loads]
@@ -68,11 +70,11 @@ def study_dataset(
         **_points(operating_points),
         **_hydro(operating_points),
         **_moorings(operating_points),
-        **_line_tensions(operating_points, loads),
+        **_line_tensions(loads),
     }
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return (
-        case_dataset(loads)
+        case_dataset(loads, outline=outline)
         .assign(variables)
         .set_coords("dof_unit")
         .assign_attrs(
@@ -87,29 +89,35 @@ def study_dataset(
     )
 
 
-def case_dataset(loads: Sequence[LoadCaseResult]) -> xr.Dataset:
+def case_dataset(loads: Sequence[LoadCaseResult], *, outline: bool = False) -> xr.Dataset:
     """Return transfer functions, spectra and statistics over case, heading, frequency and channel.
 
     Where the frequency grids or headings differ, their coordinates have a row for each load
-    case. A channel that a load case lacks is NaN.
+    case. A channel that a load case lacks is NaN. An `outline` lacks the values of the large
+    variables, which `response_rows` gives for one load case after another.
     """
     if not loads:
         raise ValueError("no load case has a result; the alerts give the reasons")
     statistics = stack([item.statistics for item in loads])
-    variables = {
-        **_load_cases(loads),
-        **_transfers(loads, statistics.names),
-        **_spectra(loads, statistics.names),
-        **_statistics(statistics),
-    }
+    coordinates = _coordinates(loads, statistics)
+    responses = _response_outline(xr.Dataset(coords=coordinates).sizes)
+    variables = {**_load_cases(loads), **responses, **_statistics(statistics)}
     attributes = {
         "source": f"fowtio {__version__}",
         "conventions": CONVENTIONS,
         "settings": json.dumps(plain(loads[0].settings)),
         "statistics_duration": float(statistics.duration),
     }
-    coordinates = _coordinates(loads, statistics)
-    return xr.Dataset(variables, coordinates, attributes)
+    data = xr.Dataset(variables, coordinates, attributes)
+    if outline:
+        return data
+
+    for name in responses:
+        data.variables[name].values = data.variables[name].values.copy()
+    for k, row in enumerate(response_rows(data, loads)):
+        for name in responses:
+            data.variables[name].values[k] = row.variables[name].values
+    return data
 
 
 def _coordinates(loads: Sequence[LoadCaseResult], channels: Statistics) -> dict[str, xr.Variable]:
@@ -187,42 +195,62 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
     }
 
 
-def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
-    """Return the transfer functions of the named channels to waves and to each wind input.
+def response_rows(data: xr.Dataset, loads: Iterable[LoadCaseResult]) -> Iterator[xr.Dataset]:
+    """Yield the transfer functions and spectra of each load case, in the shape that `data` has.
 
     Channels, headings and frequencies that a load case lacks are NaN.
     """
-    channels = [item.channels for item in loads]
-    inputs = (  # variable, attribute of `ChannelResponse`, extra dimension, description, unit
-        ("rao", "to_wave", "heading", "a wave of unit amplitude", "m"),
-        ("rao_wind", "to_wind", "", "the wind speed", "(m/s)"),
-        ("rao_lateral", "to_lateral", "", "the lateral wind speed", "(m/s)"),
-        ("rao_gradient", "to_gradients", "gradient", "a gradient of the wind", "(m/s/m)"),
+    names = data["channel"].values.tolist()
+    for item in loads:
+        channels = item.channels
+        from_waves, from_wind = item.spectra_by_cause
+        arrays = {
+            "rao": channels.to_wave,
+            "rao_wind": channels.to_wind,
+            "rao_lateral": channels.to_lateral,
+            "rao_gradient": channels.to_gradients,
+            "psd": _PER_HERTZ * item.spectra,
+            "psd_waves": _PER_HERTZ * from_waves,
+            "psd_wind": _PER_HERTZ * from_wind,
+        }
+        row = {}
+        for name, values in arrays.items():
+            whole = data.variables[name]
+            padded = np.full(whole.shape[1:], np.nan, whole.dtype)
+            values = _aligned(values, channels.names, names)
+            padded[tuple(map(slice, values.shape))] = values
+            row[name] = xr.Variable(whole.dims[1:], padded, fastpath=True)
+        yield xr.Dataset(row)
+
+
+def _response_outline(sizes: Mapping[Hashable, int]) -> dict[str, xr.Variable]:
+    """Return the variables of `response_rows` for all load cases, as NaN that takes no memory."""
+
+    def unfilled(dims: str, kind: type, text: str, unit: str) -> xr.Variable:
+        shape = [sizes[name] for name in dims.split()]
+        return variable(dims, np.broadcast_to(kind(np.nan), shape), text, unit)
+
+    inputs = (  # variable, extra dimension, description, unit
+        ("rao", "heading", "a wave of unit amplitude", "m"),
+        ("rao_wind", "", "the wind speed", "(m/s)"),
+        ("rao_lateral", "", "the lateral wind speed", "(m/s)"),
+        ("rao_gradient", "gradient", "a gradient of the wind", "(m/s/m)"),
     )
-    return {
-        name: variable(
+    transfers = {
+        name: unfilled(
             f"case {dimension} frequency channel",
-            _padded([_aligned(getattr(c, attribute), c.names, names) for c in channels]),
+            complex,
             f"transfer function of each channel to {excitation}",
             f"{_CHANNEL} per {unit}",
         )
-        for name, attribute, dimension, excitation, unit in inputs
+        for name, dimension, excitation, unit in inputs
     }
-
-
-def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
-    """Return the PSDs per Hz of the named channels: in total, due to waves, and due to wind."""
-    # Channels and frequencies that a load case lacks are filled with NaN.
-    spectra = [
-        _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
-    ]
-    total, waves, wind = _PER_HERTZ * _padded(spectra).swapaxes(0, 1)
     dims = "case frequency channel"
     part = "part of the response spectrum that {} cause"
-    return {
-        "psd": variable(dims, total, "response spectrum", _SPECTRUM),
-        "psd_waves": variable(dims, waves, part.format("waves"), _SPECTRUM),
-        "psd_wind": variable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
+    return transfers | {
+        "psd": unfilled(dims, float, "response spectrum", _SPECTRUM),
+        "psd_waves": unfilled(dims, float, part.format("waves"), _SPECTRUM),
+        "psd_wind": unfilled(dims, float, part.format("wind and rotation"), _SPECTRUM),
     }
 
 
@@ -371,21 +399,14 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
     return out
 
 
-def _line_tensions(
-    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
-) -> dict[str, xr.Variable]:
+def _line_tensions(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
     """Return the dataset variable with the standard deviation of the tension along each line.
 
     The result is empty unless every load case was solved with dynamic mooring lines.
     """
-    if operating_points.model.mooring is None or any(item.response.lines is None for item in loads):
+    deviation = [std for item in loads if (std := item.line_tension_std) is not None]
+    if len(deviation) < len(loads):
         return {}
-    deviation = []
-    for item in loads:
-        assert item.point.system.mooring is not None
-        assert item.mooring is not None
-        _, spectra = tension_along(item.point.system.mooring, item.mooring, item.response)
-        deviation.append(np.sqrt(spectra @ integration_weights(item.omega)))
     text = "standard deviation of the tension along dynamic lines, from their first ends"
     return {"line_tension_std": variable("case line line_element", deviation, text, "N")}
 

@@ -251,7 +251,7 @@ def _curves(item: LoadCaseResult, values: np.ndarray, style: int, label: str = "
         omega=item.omega,
         names=tuple(item.channels.names),
         units=tuple(item.channels.units),
-        values=values,
+        values=values.copy(),  # a view would keep the transfer functions to all inputs in memory
         natural=dict(zip(modes.names, map(float, modes.frequency), strict=True)),
         style=style,
     )

@@ -3,108 +3,47 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, fields, replace
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 from numbers import Real
 from pathlib import Path
 from textwrap import shorten
-from typing import Any
 
 from fowtio.alerts import ERROR, WARNING, Alert, by_severity, has_errors, with_count
-from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.load_case_points import (
-    OperatingPoints,
-    as_operating_points,
-    assemble_model,
-    modal_points,
-)
+from fowtio.analysis.analyse import iter_results, solve_cases
+from fowtio.analysis.load_case import LoadCase, Operation
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model, modal_points
 from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint, check_headings
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.errors import ModelError, require_type
-from fowtio.formats.timeseries import TimeSeries
+from fowtio.formats.results import write_netcdf
 from fowtio.lazy import pd, xr
-from fowtio.progress import Progress, entry_point
+from fowtio.progress import Progress, entry_point, prefixed
 from fowtio.report.html import alerts_html
 from fowtio.report.serialise import plain
 from fowtio.results import tables
-from fowtio.results.checks import loads_alerts, operating_point_alerts
-from fowtio.results.dataset import case_dataset, study_dataset
-from fowtio.results.labelled import (
-    Labelled,
-    NaturalModes,
-    Plots,
-    StatisticsTable,
-    plots_of,
-    statistics_frame,
+from fowtio.results.case_result import LabelledResult, field_values
+from fowtio.results.checks import (
+    input_alerts,
+    loads_alerts,
+    operating_point_alerts,
+    point_alerts,
+    table_alerts,
 )
+from fowtio.results.dataset import response_rows, study_dataset
+from fowtio.results.labelled import Labelled, NaturalModes, Plots, plots_of
 from fowtio.results.omitted_physics import (
     OmittedPhysics,
     governing_storms,
-    measure_omitted_physics,
     omitted_physics_alerts,
     omitted_physics_table,
 )
-from fowtio.results.simulation import simulated_series
+from fowtio.results.stored import StoredResult
+from fowtio.scratch import ArrayStore
 from fowtio.study.building.model import build as read_model
 from fowtio.study.study_file import Study, load
 from model.dynamics.settings import Settings
-from model.reuse import cached_property
-
-
-class LabelledResult(LoadCaseResult, Labelled):
-    """The result of one load case, with labelled arrays, tables, figures and time series.
-
-    Attributes
-    ----------
-    case : LoadCase
-    rao, psd : xarray.DataArray
-    statistics, resultants
-        By channel, as in `statistics["TwrBsMyt"].std` and `resultants["PtfmHeel"].std`.
-    point : OperatingPoint
-        The equations and the mean position without waves.
-    """
-
-    @classmethod
-    def of(cls, result: LoadCaseResult) -> LabelledResult:
-        """Wrap the result of a load case."""
-        values = _values(result)
-        values["all_statistics"] = StatisticsTable(**_values(result.all_statistics))
-        return cls(**values)
-
-    def __repr__(self) -> str:
-        return f"<Result of load case {self.case.name!r}: {tables.conditions_label(self.case)}>"
-
-    @property
-    def plot(self) -> Plots:
-        """Figures of the result: `plot.rao()` and `plot.psd()`."""
-        return plots_of([self])
-
-    @cached_property
-    def omitted_physics(self) -> OmittedPhysics | None:
-        """The largest tension and offset without and with line dynamics and wave drift.
-
-        The first use solves the load case again. The value is None if the input omits neither, or
-        the load case has no mooring lines or no natural, irregular sea.
-        """
-        return measure_omitted_physics(self)
-
-    def to_xarray(self) -> xr.Dataset:
-        """Return transfer functions, spectra and statistics, with the names of results.nc."""
-        return case_dataset([self]).squeeze("case")
-
-    def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
-        """Return the statistics in SI units by channel; see `StudyResults.to_pandas`."""
-        return statistics_frame(self.all_statistics if resultants else self.statistics)
-
-    def time_series(
-        self, duration: float = 3600.0, step: float | None = None, seed: int = 1
-    ) -> TimeSeries:
-        """Return time series of all channels in random waves and wind; see `fowtio.simulate`."""
-        return simulated_series(self, duration, step, seed)
-
-    def _repr_html_(self) -> str:
-        return tables.statistics_table(self)._repr_html_()
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -137,14 +76,9 @@ class StudyResults(Results, Labelled):
         return f"<Results of {with_count(len(self), 'load case')} ({names}): {alerts}>"
 
     @classmethod
-    def of(
-        cls,
-        operating_points: OperatingPoints,
-        loads: Iterable[LoadCaseResult],
-        alerts: Sequence[Alert] | None = None,
-    ) -> StudyResults:
-        """Check and wrap results. `alerts` are the `operating_point_alerts`, if already known."""
-        alerts = operating_point_alerts(operating_points) if alerts is None else alerts
+    def of(cls, operating_points: OperatingPoints, loads: Iterable[LoadCaseResult]) -> StudyResults:
+        """Check and wrap results."""
+        alerts = operating_point_alerts(operating_points)
         wrapped = tuple(map(LabelledResult.of, loads))
         return cls(
             model=operating_points.model,
@@ -198,8 +132,10 @@ class StudyResults(Results, Labelled):
         matrices, hydrodynamic coefficients and moorings. The attributes hold the settings, the
         alerts and `omitted_physics`.
         """
-        storms = json.dumps(plain(self.omitted_physics))
-        return self._solved().assign_attrs(omitted_physics=storms)
+        return self._solved().assign_attrs(self._further_attributes())
+
+    def _further_attributes(self) -> dict[str, str]:
+        return {"omitted_physics": json.dumps(plain(self.omitted_physics))}
 
     def _solved(self) -> xr.Dataset:
         """Return `to_xarray` without `omitted_physics`, so that no load case is solved again."""
@@ -293,17 +229,56 @@ def run_study(study: Study | str | Path, *, progress: Progress | None = None) ->
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    operating_points = as_operating_points(build(study))
-    alerts = operating_point_alerts(operating_points)
+    return solve_study(build(study))
+
+
+def solve_study(model: StudyModel, store: ArrayStore | None = None) -> StudyResults:
+    """Return the results of `run_study`, which are solved one operating point after another.
+
+    With a `store`, each load case and each operating point is released as soon as it is solved.
+    The results are then fit only for being written; see `StoredResult`.
+    """
+    cases, settings = model.cases, model.settings
+    check_headings(model, cases)
+    groups: dict[Operation, list[LoadCase]] = {}
+    for case in sorted(cases, key=lambda case: case.wind_speed):
+        groups.setdefault(case.operation, []).append(case)
+
+    def kept(result: LoadCaseResult) -> LabelledResult:
+        labelled = LabelledResult.of(result)
+        return labelled if store is None else StoredResult.from_result(labelled, store)
+
+    points: list[OperatingPoint] = []
+    by_case: dict[LoadCase, LabelledResult] = {}
     # An error can be known before a load case is solved, or only from its response.
-    plausible = [c for c in operating_points.cases if not has_errors(alerts, c.name)]
-    results = StudyResults.of(operating_points, solve_cases(operating_points, plausible), alerts)
+    known = [*table_alerts(model, cases), *input_alerts(model, cases)]
+    for number, group in enumerate(groups.values(), start=1):
+        with prefixed(f"point {number} of {len(groups)}" if len(groups) > 1 else ""):
+            at_point = assemble_model(model, group, settings)
+            known += point_alerts(model, group, at_point.points, settings, lowest_wind=not points)
+            plausible = [case for case in group if not has_errors(known, case.name)]
+            solved = map(kept, iter_results(at_point.with_cases(plausible)))
+            by_case |= {result.case: result for result in solved}
+        points += at_point.points
+        if store is not None:
+            points[-1].release()
+
+    every = OperatingPoints(model=model, settings=settings, cases=cases, points=tuple(points))
+    results = StudyResults.of(every, [by_case[case] for case in cases if case in by_case])
     valid = tuple(
         item for item in results.case_results if not has_errors(results.alerts, item.case.name)
     )
     too_low = omitted_physics_alerts(results, results.omitted_physics)
     alerts = tuple(by_severity([*results.alerts, *too_low]))
     return replace(results, case_results=valid, alerts=alerts)
+
+
+def write_study_netcdf(results: StudyResults, path: Path) -> None:
+    """Write `to_xarray` as results.nc, with the arrays of one load case in memory at a time."""
+    loads = results.case_results
+    outline = study_dataset(results, loads, results.alerts, outline=True)
+    outline = outline.assign_attrs(results._further_attributes())
+    write_netcdf(path, outline, response_rows(outline, loads))
 
 
 class StudyModel(Model):
@@ -355,9 +330,4 @@ def build(study: Study | str | Path, *, progress: Progress | None = None) -> Stu
     """
     require_type("study", study, Study | str | Path, "a study or its file; analyse takes a Model")
     model = read_model(study if isinstance(study, Study) else load(study))
-    return StudyModel(**_values(model))
-
-
-def _values(instance: Any) -> dict[str, Any]:
-    """Return the fields of a dataclass, from which to make one of a subclass."""
-    return {field.name: getattr(instance, field.name) for field in fields(instance)}
+    return StudyModel(**field_values(model))

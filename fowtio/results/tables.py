@@ -353,7 +353,7 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     names = [name for name in every if not _of_rotor(name)]
     rows = []
     for item in loads:
-        modes = item.point.modes_with_drag(item.response)
+        modes = item.modes_with_drag
         ratios = dict(zip(modes.names, map(damping_cell, modes.damping_ratio), strict=True))
         rows.append((item.case.name, *map(ratios.get, names)))
     return Table(

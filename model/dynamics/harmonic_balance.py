@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import reduce
 from typing import Any, Protocol
 
 import numpy as np
@@ -26,6 +27,7 @@ from model.dynamics.marching import march
 from model.dynamics.motion import as_real
 from model.dynamics.periodic_record import PeriodicRecord
 from model.interpolation import interpolate
+from model.storage import Allocate, LargeArray, pieces
 
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
@@ -35,6 +37,8 @@ _MAX_MARCHES = 12  # passes that each solve in the order of time; three are usua
 _STAGNATION = 40  # iterations that must lower the smallest correction by a tenth
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 150  # earlier iterations that Anderson's method combines
+_HISTORY_BYTES = 2**24  # of those iterations, that are used at a time
+_PIECE = 1024  # harmonics of the receptance that are used at a time
 _MIXING = 0.5  # share of the remaining correction that is applied
 _PASS_MIXING = 1.0
 _PATIENCE = 6  # passes within which Anderson's method must halve the correction
@@ -209,7 +213,8 @@ def solve_periodic(
         return total
 
     def response(force: NDArray) -> NDArray:
-        return (receptance @ force[..., None])[..., 0]
+        bands = pieces(len(force), _PIECE)
+        return np.concatenate([receptance[band] @ force[band, :, None] for band in bands])[..., 0]
 
     with_start = (lambda x: x) if start is None else _pull_to_start(start, receptance, record)
     held = response(excitation)  # the part of the motion that is constant during a pass
@@ -224,7 +229,7 @@ def solve_periodic(
         held_before = held
         held = response(excitation + residual_loads(x, weak=True))
         guess = with_start(motion + held - held_before)
-        method = _AndersonSteps(guess.shape, _MIXING)
+        method = _AndersonSteps(guess.shape, _MIXING, record.allocate)
         motion = _fixed_point(update, guess, dofs, tolerance, method, MAX_ITERATIONS, report)
         return motion
 
@@ -235,7 +240,7 @@ def solve_periodic(
     for tolerance in TOLERANCES:
         next_pass(motion, tolerance)
     if any(part.repeated for part in nonlinear):  # some weak residuals need further passes
-        method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING)
+        method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING, record.allocate)
         limit = MAX_PASSES
         if stalling := next((part for part in nonlinear if part.instants), None):
             method = _MarchingSteps(stalling, nonlinear[stalling], dofs, receptance, record)
@@ -304,12 +309,12 @@ def _split_forces(
     return terms, nonlinear
 
 
-def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[NDArray, NDArray]:
+def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[LargeArray, NDArray]:
     """Return the receptance Z⁻¹ (harmonics, dofs, dofs) and the loads F (harmonics, dofs)."""
     assert terms.dynamic_stiffness is not None  # every floater radiates waves
     assert terms.excitation is not None
     assert terms.stiffness is not None
-    receptance = np.empty((len(record.omega), *terms.stiffness.shape), complex)
+    receptance = record.allocate((len(record.omega), *terms.stiffness.shape), complex)
     for band in record.bands():
         dynamic = record.at_harmonics(terms.dynamic_stiffness, band)
         impedance = replace(terms, dynamic_stiffness=dynamic).impedance(record.omega[band])
@@ -319,7 +324,7 @@ def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[NDArray,
     # it is, and the scaling makes translations and rotations comparable in it.
     scale = np.maximum(np.abs(np.diag(terms.stiffness)), 1.0) ** -0.5
     scale = np.outer(scale, scale)
-    receptance[0] = scale * np.linalg.pinv(scale * terms.stiffness)
+    receptance[:1] = scale * np.linalg.pinv(scale * terms.stiffness)
 
     loads = record.in_waves(terms.excitation[..., : len(record.heading)])
     if terms.mean_force is not None:
@@ -356,7 +361,7 @@ class _TrialDamping(NonlinearForce):
 
 
 def _pull_to_start(
-    start: InitialState, receptance: NDArray, record: PeriodicRecord
+    start: InitialState, receptance: LargeArray, record: PeriodicRecord
 ) -> Callable[[NDArray], NDArray]:
     """Return a function that corrects a motion (harmonics, dofs) to begin in the state `start`.
 
@@ -367,7 +372,8 @@ def _pull_to_start(
     omega = record.omega
     exponential = 1 / (1 - 1j * omega * _PULL_RISE * record.time_scale)  # its Fourier transform
     taper = np.cos(np.pi / 2 * omega / omega[-1]) ** 2  # their sudden end would ring (Gibbs)
-    along_rows = receptance @ start.rows.T
+    bands = pieces(len(omega), _PIECE)
+    along_rows = np.concatenate([receptance[band] @ start.rows.T for band in bands])
     shapes = (taper * exponential, taper * exponential**2)
     responses = np.dstack([shape[:, None, None] * along_rows for shape in shapes])
 
@@ -439,14 +445,16 @@ class _AndersonSteps:
     combination of earlier steps that minimises the correction.
     """
 
-    def __init__(self, shape: tuple[int, int], mixing: float) -> None:
+    def __init__(
+        self, shape: tuple[int, int], mixing: float, allocate: Allocate = np.empty
+    ) -> None:
         """Begin without earlier steps, for motions of the `shape` (harmonics, dofs)."""
         self.mixing = mixing
         self.count = 0  # steps so far
         # Ring buffers of the last changes of the weighted correction and of the plain step's
         # result, and the scalar products of the former. Single precision halves their memory.
-        self.correction_changes = np.empty((_DEPTH, 2 * shape[0] * shape[1]), np.float32)
-        self.motion_changes = np.empty((_DEPTH, *shape), np.complex64)
+        self.correction_changes = allocate((_DEPTH, 2 * shape[0] * shape[1]), np.float32)
+        self.motion_changes = allocate((_DEPTH, *shape), np.complex64)
         self.products = np.empty((_DEPTH, _DEPTH))
 
     def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
@@ -472,15 +480,22 @@ class _AndersonSteps:
         """
         slot = (self.count - 1) % _DEPTH
         filled = min(self.count, _DEPTH)
-        self.correction_changes[slot] = weighted - self.weighted_before
-        self.motion_changes[slot] = plain - self.plain_before
-        changes = self.correction_changes[:filled]
-        self.products[slot, :filled] = self.products[:filled, slot] = changes @ changes[slot]
+        change = weighted - self.weighted_before
+        self.correction_changes[slot : slot + 1] = change
+        self.motion_changes[slot : slot + 1] = plain - self.plain_before
+
+        groups = pieces(filled, max(_HISTORY_BYTES // change.nbytes, 1))
+        projections = np.empty(filled)
+        for group in groups:
+            changes = self.correction_changes[group]
+            self.products[slot, group] = self.products[group, slot] = changes @ change
+            projections[group] = changes @ weighted
 
         # Tikhonov regularisation, because successive changes become parallel.
         matrix = self.products[:filled, :filled] * (1 + 1e-5 * np.eye(filled))
-        shares = np.linalg.solve(matrix, changes @ weighted)
-        return np.tensordot(np.float32(shares), self.motion_changes[:filled], 1)
+        shares = np.linalg.solve(matrix, projections).astype(np.float32)
+        parts = (np.tensordot(shares[group], self.motion_changes[group], 1) for group in groups)
+        return reduce(np.add, parts)
 
 
 class _AndersonUntilStagnant(_AndersonSteps):
@@ -491,8 +506,10 @@ class _AndersonUntilStagnant(_AndersonSteps):
     The correction first grows on that way, which Anderson's method does not allow: it stagnates.
     """
 
-    def __init__(self, shape: tuple[int, int], mixing: float) -> None:
-        super().__init__(shape, mixing)
+    def __init__(
+        self, shape: tuple[int, int], mixing: float, allocate: Allocate = np.empty
+    ) -> None:
+        super().__init__(shape, mixing, allocate)
         self.errors: list[float] = []  # the largest relative correction of each step
         self.is_stagnant = False
 
@@ -514,7 +531,7 @@ class _MarchingSteps:
         force: NonlinearForce,
         force_dofs: Dofs,
         dofs: Dofs,
-        receptance: NDArray,
+        receptance: LargeArray,
         record: PeriodicRecord,
     ) -> None:
         self.force, self.force_dofs, self.dofs = force, force_dofs, dofs

@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 
 from model import fourier
 from model.dynamics.periodic_record import PeriodicRecord
+from model.storage import LargeArray
 
 WINDOW = 12.0  # s at full scale
 SPACING = 300.0  # s at full scale between windows; within it, a vibration forgets its past
@@ -31,7 +32,7 @@ ChangeOfForce = Callable[[NDArray, NDArray, NDArray], NDArray]
 def march(
     change_at: ChangeOfForce,
     count: int,
-    receptance: NDArray,
+    receptance: LargeArray,
     record: PeriodicRecord,
     evaluated: NDArray,
     motion: NDArray,
@@ -71,7 +72,9 @@ def march(
     fronts = np.arange(windows) * count // windows
     ends = fronts + 2 * count // windows
 
-    receptance = receptance.astype(np.complex64)
+    gains = np.empty((*motion.shape, motion.shape[1]), np.complex64)
+    for band in (slice(1), *record.bands()):
+        gains[band] = receptance[band]
     known = series(record.rate(evaluated))[:, watched]
     size = known.std(axis=0)
     largest = _DIVERGED * series(record.rate(motion)).std(axis=0).max()
@@ -101,5 +104,5 @@ def march(
         change[instants] = change_at(instants, series(marched)[instants], velocity[instants])
         known[instants] = velocity[instants][:, watched]
         loads = fourier.amplitudes(change)[resolved]
-        marched[resolved] += (receptance[resolved] @ loads[..., None])[..., 0]
+        marched[resolved] += (gains[resolved] @ loads[..., None])[..., 0]
         fronts += max(width // _MOST_VISITS, 1)

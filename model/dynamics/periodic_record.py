@@ -15,6 +15,7 @@ from model import fourier
 from model.dynamics.excitation import Excitation, calm
 from model.interpolation import interpolate
 from model.reuse import cached_property
+from model.storage import Allocate, pieces
 
 FORCE_STEP = 0.25  # s at full scale, for nonlinear forces; it resolves the first tower modes
 _GRID_RATIO = 1.005  # of neighbouring frequencies, between which linear terms are interpolated
@@ -35,12 +36,15 @@ class PeriodicRecord:
         Amplitudes of the elevation at the origin [m].
     time_scale : float
         Froude factor on all time steps; 1 at full scale.
+    allocate : callable
+        Gives the largest arrays of a simulation in this record.
     """
 
     period: float
     heading: NDArray
     waves: NDArray
     time_scale: float = 1.0
+    allocate: Allocate = np.empty
 
     @cached_property
     def omega(self) -> NDArray:
@@ -79,7 +83,7 @@ class PeriodicRecord:
 
     def bands(self) -> list[slice]:
         """Return the harmonics above zero in bands, which limit the memory of their matrices."""
-        return [slice(first, first + _BAND) for first in range(1, len(self.waves), _BAND)]
+        return pieces(len(self.waves), _BAND, first=1)
 
     def at_harmonics(self, values: NDArray, band: slice = slice(None)) -> NDArray:
         """Interpolate values (n, ...) from the `grid` to all harmonics (f, ...), or to a band."""

@@ -52,8 +52,10 @@ def sampled_wind(
     translation = offset[:3]
     apex = turbine.state.pose.apex[0]  # the same at every azimuth
     hub = (apex + translation) @ turbine.aerodynamic.air.wind.axes  # in the axes of the wind
-    field = field or random_field(turbine.turbulence, turbine.grid, hub, record.period, rng)
-    return WindOfField(turbine, record, azimuth, field, start, offset)
+    turbulence = field or random_field(
+        turbine.turbulence, turbine.grid, hub, record.period, rng, record.allocate
+    )
+    return WindOfField(turbine, record, azimuth, turbulence, start, offset)
 
 
 def turbine_residuals(

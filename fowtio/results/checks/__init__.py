@@ -150,7 +150,8 @@ def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, 
     """
     out: list[Alert] = []
     for item in loads:
-        out += run_checks("loads", (model, item), [item.case.name])
+        known = item.known_alerts
+        out += run_checks("loads", (model, item), [item.case.name]) if known is None else known
     return tuple(by_severity(_merged(out)))
 
 

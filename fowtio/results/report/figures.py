@@ -25,7 +25,7 @@ from fowtio.results.labelled import wave_transfers, wind_transfers
 from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
-from fowtio.results.tables import conditions_label, has_rotation, has_wind
+from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
 from model.frequencies import in_band
 from model.loads.channels import ChannelResponse
 from model.mooring.channels import upper_tensions
@@ -56,18 +56,19 @@ def drawings(
     yield coefficient_drawing(operating_points.model.hydro)
 
 
-def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]:
-    """Return the RAOs for each figure, with the label of their operating point.
+def _in_waves(loads: Sequence[LoadCaseResult]) -> Iterator[tuple[str, list[Curves]]]:
+    """Yield the RAOs for each figure, with the label of their operating point.
 
     A few RAOs share one figure, whose label is empty.
     """
-    together = wave_transfers(loads)
-    if len(together) <= _TOGETHER:
-        return [("", together)]
+    if sum(len(main_headings(item)) for item in loads) <= _TOGETHER:
+        yield "", wave_transfers(loads)
+        return
     groups: dict[str, list[LoadCaseResult]] = {}
     for item in loads:
         groups.setdefault(item.point.label, []).append(item)
-    return [(where, wave_transfers(items, among=loads)) for where, items in groups.items()]
+    for where, items in groups.items():
+        yield where, wave_transfers(items, among=loads)
 
 
 def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) -> Drawing:

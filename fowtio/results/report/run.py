@@ -21,12 +21,10 @@ from fowtio.alerts import (
 )
 from fowtio.analysis.load_case import water_labels
 from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import require_type
 from fowtio.formats.hydro.wamit_qtf import write_member_drift
-from fowtio.formats.results import write_netcdf
 from fowtio.progress import Progress, entry_point
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
@@ -50,7 +48,7 @@ from fowtio.results.report.members import (
     utilisation_drawing,
 )
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.study_results import StudyResults
+from fowtio.results.study_results import StudyResults, write_study_netcdf
 from fowtio.results.tables import cable_data, cable_table
 from fowtio.study.building.source import source_of
 from model.conventions import dof_unit
@@ -183,7 +181,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
         sheets=workbook_sheets(results, spectra=sheets),
         workbook="results",
         attachments={
-            "results.nc": lambda path: write_netcdf(path, results.to_xarray()),
+            "results.nc": partial(write_study_netcdf, results),
             **_second_order_file(results),
         },
     )
@@ -221,7 +219,7 @@ def _lead(results: StudyResults) -> str:
 def _member_checks(results: StudyResults) -> list[MemberCheck]:
     """Return the expected maximum stresses in the tubes of an elastic hull."""
     hull = results.model.hull
-    stresses = list(filter(None, map(member_stresses, results.case_results)))
+    stresses = list(filter(None, (item.member_stresses for item in results.case_results)))
     if hull is None or not stresses:
         return []
     cases = [item.case for item in results.case_results]

@@ -16,6 +16,7 @@ from numpy.typing import NDArray
 
 from model import fourier
 from model.conventions import wrapped
+from model.storage import pieces
 from model.turbine.aero.blade_element import lift_and_drag, polar_coefficients
 from model.turbine.aero.unsteady_in_time import unsteady_coefficients
 from model.turbine.aero.wake_table import WakeTable
@@ -26,6 +27,7 @@ from model.turbine.structure.kinematics import BladePoints, Pose
 
 _INSTANT = 1e-5  # s, over which the velocity of a point is a difference
 _BLOCK = 500  # instants whose arrays fit into the cache of the processor
+_WAKE_BLOCK = 4000  # instants or harmonics of the induced velocity that are computed at a time
 _LEAD_IN = 50  # instants before a block; in them the slowest aerofoil lag decays below 2 %
 _LEAD_OUT = 10  # instants after it, from which the aerofoil model interpolates
 
@@ -69,7 +71,7 @@ class AirInTime:
         an operating rotor, the times [s] must cover one period in even steps.
         """
         step = time[1] - time[0]
-        blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
+        blocks = pieces(len(time), _BLOCK)
 
         def elements_of(block: slice) -> BladeElementsInPose:
             pose = Pose(self.state.kinematics, coordinates[block])
@@ -83,10 +85,18 @@ class AirInTime:
         if not self.air.operating:  # without wake and unsteady aerofoils, the air has no memory
             return np.concatenate(list(self.map_blocks(instantaneous_loads, blocks)))
 
-        def flow_and_drag(block: slice) -> tuple[NDArray, NDArray]:
-            return self._flow_and_drag(time[block], elements_of(block), rates[block])
+        shape = (
+            len(time),
+            len(self.state.kinematics.azimuth),
+            len(self.air.aerodynamics.blade.radius),
+        )
+        flow = np.empty((*shape, 4), np.float32)
 
-        flow, drag = map(np.concatenate, zip(*self.map_blocks(flow_and_drag, blocks), strict=True))
+        def fill_flow(block: slice) -> NDArray:
+            flow[block], drag = self._flow_and_drag(time[block], elements_of(block), rates[block])
+            return drag
+
+        drag = list(self.map_blocks(fill_flow, blocks))
 
         # Dynamic inflow is a filter over the whole period, so it cannot work in blocks.
         for blade_flow in flow.swapaxes(0, 1):
@@ -98,7 +108,8 @@ class AirInTime:
             force = self._rotor_forces(flow[block.start - lead_in : block.stop + _LEAD_OUT], step)
             # The poses of an hour would take a gigabyte if they were kept.
             elements = elements_of(block)
-            return self._total_loads(elements, force[lead_in : lead_in + _BLOCK], drag[block])
+            force = force[lead_in : lead_in + _BLOCK]
+            return self._total_loads(elements, force, drag[block.start // _BLOCK])
 
         return np.concatenate(list(self.map_blocks(loads, blocks)))
 
@@ -186,10 +197,17 @@ class AirInTime:
         velocity, the angle of the chord to the rotor plane, and the skewed-wake correction.
         """
         axial, tangential, attitude, skew = np.moveaxis(flow, -1, 0)
-        induced = self.wake.induced_velocity(axial, tangential, attitude)
+        induced = np.empty((*axial.shape, 2), np.float32)
+        for block in pieces(len(flow), _WAKE_BLOCK):
+            induced[block] = self.wake.induced_velocity(
+                axial[block], tangential[block], attitude[block]
+            )
         if self.air.inflow is not None:  # dynamic inflow delays the equilibrium wake
-            delay = self.mean.wake_response(fourier.harmonics(len(flow), step))
-            induced = fourier.filtered(induced, delay)
+            amplitudes = fourier.amplitudes(induced)
+            omega = fourier.harmonics(len(flow), step)
+            for band in pieces(len(omega), _WAKE_BLOCK):
+                amplitudes[band] *= self.mean.wake_response(omega[band])
+            induced = fourier.series(amplitudes, len(flow))
         induced[..., AXIAL] *= 1 + skew
         return induced
 

@@ -16,6 +16,7 @@ from model.dynamics.dofs import reindex
 from model.dynamics.force import Force, NonlinearForce
 from model.dynamics.periodic_record import PeriodicRecord
 from model.dynamics.rigid_body import RigidBody
+from model.storage import pieces
 from model.turbine.aero.performance import spinning_inertia
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.turbine.structure.kinematics import (
@@ -30,6 +31,8 @@ from model.turbine.structure.kinematics import (
 from model.turbine.structure.loads import MeanState
 
 _STEP = 0.5  # s at full scale; faster motions are small
+_BLOCK = 500  # instants whose poses are evaluated at a time
+_COLUMNS = 48  # time series that are differentiated at a time
 
 
 def with_each_blade(turbine: AeroelasticTurbine) -> MeanState:
@@ -124,6 +127,24 @@ class LargeRotations(Force, NonlinearForce):
         record = self.record
         return record.series(record.rate(record.rate(record.amplitudes(series))), _STEP)
 
+    def _exact_loads(self, coordinates: NDArray) -> NDArray:
+        """Return the `_mass_loads` (instants, rows) of periodic `coordinates` (instants, ...)."""
+        kinematics = self.state.kinematics
+        blocks = pieces(len(coordinates), _BLOCK)
+        poses = [Pose(kinematics, coordinates[block]) for block in blocks]
+        parts = [
+            np.ascontiguousarray(np.concatenate(part))
+            for part in zip(*map(self._points, poses), strict=True)
+        ]
+        # The positions of each part become its accelerations, a few coordinates at a time.
+        for part in parts:
+            columns = part.reshape(len(part), -1)  # a view
+            for some in pieces(columns.shape[1], _COLUMNS):
+                columns[:, some] = self._acceleration(columns[:, some])
+        # Each pose is dropped after its use, because it keeps the large matrices of its loads.
+        loads = [self._mass_loads(poses.pop(0), [part[b] for part in parts]) for b in blocks]
+        return np.concatenate(loads)
+
     def _gyroscopic_residual(self, pose: Pose, displacement: NDArray, motion: NDArray) -> NDArray:
         """Return the loads (instants, rows) of the gyroscopic moment, less their linear part.
 
@@ -167,8 +188,7 @@ class LargeRotations(Force, NonlinearForce):
         pose = Pose(self.state.kinematics, mean + displacement)
 
         # The exact loads of all point masses, less their mean and their linear terms
-        loads = self._mass_loads(pose, list(map(self._acceleration, self._points(pose))))
-        loads = loads - self.steady
+        loads = self._exact_loads(pose.coordinates) - self.steady
         acceleration = self._acceleration(displacement)
         loads -= displacement @ self.d_position.T + acceleration @ self.d_acceleration.T
         loads += self._gyroscopic_residual(pose, displacement, motion)

@@ -10,10 +10,13 @@ from numpy.typing import NDArray
 
 from model.dynamics.excitation import WIND_INPUTS
 from model.dynamics.periodic_record import PeriodicRecord
-from model.environment.wind_field import WindField
+from model.environment.wind_field import FrozenTurbulence
 from model.reuse import cached_property
+from model.storage import pieces
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.control.in_record import RecordedWind
+
+_BLOCK = 1000  # instants or harmonics that are evaluated at a time
 
 
 class WindOfField(RecordedWind):
@@ -34,7 +37,7 @@ class WindOfField(RecordedWind):
         turbine: AeroelasticTurbine,
         record: PeriodicRecord,
         azimuth: NDArray | float,
-        field: WindField,
+        field: FrozenTurbulence,
         start: float,
         offset: NDArray,
     ) -> None:
@@ -63,10 +66,10 @@ class WindOfField(RecordedWind):
         record = self.record
         to_coordinates, _, _ = turbine.coordinate_matrices  # from the DOFs to the `COORDINATES`
         displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
-        shares = turbine.kinematics.shares(self.azimuth)  # interpolate to each blade's azimuth
-        wind_at_blades = self.at(self.time, self._element_positions(displacement, shares))
-        rotor_sums = record.amplitudes(self._rotor_sums(wind_at_blades, shares))
-        tower_loads = record.amplitudes(self._tower_loads(displacement))
+        blocks = [self._in_block(block, displacement) for block in pieces(len(self.time), _BLOCK)]
+        sums, on_tower, moments = zip(*blocks, strict=True)
+        rotor_sums = record.amplitudes(np.concatenate(sums))
+        tower_loads = record.amplitudes(np.concatenate(on_tower))
 
         # The sums over the rotor are the wind inputs, the loads of the blades, and the inputs of
         # dynamic inflow and unsteady aerofoils (the lags).
@@ -74,20 +77,35 @@ class WindOfField(RecordedWind):
         wind_inputs, blade_loads, lag_inputs = np.split(
             rotor_sums, [WIND_INPUTS, WIND_INPUTS + load_count], axis=1
         )
-        self.effective = wind_inputs[:, 0]
-        self.disk_wind_std = self._std_about_effective(wind_at_blades[..., 0], self.effective)
+        self.effective = wind_inputs[:, 0].copy()  # a view would keep all sums in memory
+        mean, mean_square = np.sum(moments, axis=0) / len(self.time)
+        self.disk_wind_std = self._std_about_effective(mean_square - mean**2, self.effective)
 
         # `lagged_wind_loads` has a last axis for several winds. Here it has the length 1.
-        resolved = slice(len(self.time) // 2)  # below the Nyquist frequency of the sampling
+        resolved = min(len(self.time) // 2, len(motion))  # below the Nyquist frequency
         loads = np.zeros((len(motion), len(turbine.wind_loads)), complex)
-        loads[resolved] = turbine.lagged_wind_loads(
-            record.omega[resolved],
-            blade_loads[resolved, :, None],
-            lag_inputs[resolved, :, None],
-            tower_loads[resolved, :, None],
-            self.effective[resolved, None],
-        )[..., 0]
+        for band in pieces(resolved, _BLOCK):
+            loads[band] = turbine.lagged_wind_loads(
+                record.omega[band],
+                blade_loads[band, :, None],
+                lag_inputs[band, :, None],
+                tower_loads[band, :, None],
+                self.effective[band, None],
+            )[..., 0]
         return loads
+
+    def _in_block(self, block: slice, displacement: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+        """Return the `_rotor_sums` and `_tower_loads` at some of the instants, and two moments.
+
+        The moments (2, elements) are the wind speed at the blade elements and its square, averaged
+        over the blades and summed over these instants.
+        """
+        time, displacement = self.time[block], displacement[block]
+        shares = self.turbine.kinematics.shares(self.azimuth[block])  # interpolate to each blade
+        wind = self.at(time, self._element_positions(displacement, shares))
+        speed = wind[..., 0].astype(float)
+        moments = np.sum([speed, speed**2], axis=(1, 2)) / speed.shape[1]
+        return self._rotor_sums(wind, shares), self._tower_loads(time, displacement), moments
 
     def _element_positions(self, displacement: NDArray, shares: NDArray) -> NDArray:
         """Return the positions (instants, blades, elements, 3) of the blade elements [m].
@@ -114,7 +132,7 @@ class WindOfField(RecordedWind):
         wind_by_azimuth = shares.swapaxes(1, 2).astype(np.float32) @ wind_by_blade
         return wind_by_azimuth.reshape(instants, -1) @ self._weights / blades
 
-    def _tower_loads(self, displacement: NDArray) -> NDArray:
+    def _tower_loads(self, time: NDArray, displacement: NDArray) -> NDArray:
         """Return the generalised loads (instants, rows) of the turbulence on the tower.
 
         The drag nodes sample the field where the `displacement` (instants, coordinates) takes them.
@@ -124,18 +142,18 @@ class WindOfField(RecordedWind):
         # The derivatives of the positions have the shape (nodes, 3, coordinates).
         d_position = state.jacobian(aero.drag.points(state.perturbed_poses))
         nodes = aero.drag.points(state.pose) + np.tensordot(displacement, d_position, (1, 2))
-        wind = self.at(self.time, nodes)  # (instants, nodes, 3)
+        wind = self.at(time, nodes)  # (instants, nodes, 3)
         loads_per_wind = aero.drag.sensitivity @ aero.air.wind.axes  # (nodes, rows, 3)
         return np.tensordot(wind, loads_per_wind, ((1, 2), (0, 2)))
 
-    def _std_about_effective(self, local: NDArray, effective: NDArray) -> float:
+    def _std_about_effective(self, variances: NDArray, effective: NDArray) -> float:
         """Return the standard deviation [m/s] of the local about the rotor-effective wind speed.
 
-        `local` (instants, blades, elements) holds time series, and `effective` (frequencies,) holds
-        Fourier amplitudes. Each element counts with the area that it sweeps.
+        `variances` (elements,) are those of the local wind speed, and `effective` (frequencies,)
+        holds Fourier amplitudes. Each element counts with the area that it sweeps.
         """
         blade = self.turbine.aerodynamic.air.aerodynamics.blade
-        local_variance = np.average(local.var(axis=(0, 1)), weights=blade.radius * blade.length)
+        local_variance = np.average(variances, weights=blade.radius * blade.length)
         effective_variance = (np.abs(effective[1:]) ** 2).sum() / 2  # Parseval, without the mean
         return max(local_variance - effective_variance, 0.0) ** 0.5
 

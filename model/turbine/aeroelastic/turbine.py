@@ -31,7 +31,7 @@ from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, lo
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
-from model.frequencies import cached_by_grid
+from model.frequencies import cached_by_grid, forget_grids
 from model.reuse import cached_property
 from model.turbine.aeroelastic.aerodynamics import AXIAL, VELOCITY, AerodynamicLoads, Airflow
 from model.turbine.aeroelastic.lag import Lag
@@ -143,12 +143,12 @@ class AeroelasticTurbine(LinearTurbine):
         """Whether the rotor is parked or idles in wind."""
         return self.loads_blades and not self.operating
 
-    @property
+    @cached_property
     def lull_induction(self) -> float:
         """See `AerodynamicLoads.lull_induction`; zero unless the rotor operates."""
         return self.aerodynamic.lull_induction if self.operating else 0.0
 
-    @property
+    @cached_property
     def least_damped_blade(self) -> tuple[float, float] | None:
         """Azimuth [rad] and damping ratio at the minimum of `blade_damping`."""
         if self.locked or not self.stalls:
@@ -157,7 +157,7 @@ class AeroelasticTurbine(LinearTurbine):
         k = ratios.round(6).argmin()  # rounding errors must not decide between equal azimuths
         return self.kinematics.azimuth[k], ratios[k]
 
-    @property
+    @cached_property
     def stalled_share(self) -> float:
         """The `undamped_share` at the worst azimuth; zero unless the rotor is parked or idles."""
         return float(undamped_share(self.aerodynamic).max()) if self.stalls else 0.0
@@ -794,6 +794,12 @@ class AeroelasticTurbine(LinearTurbine):
         return replace(
             waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads
         )
+
+    def release(self) -> None:
+        """Free the tables of blade elements, lags and turbulence, which take up to 80 MB."""
+        for name in ("aerodynamic", "_lag", "_turbulent", "_in_steady_wind"):
+            vars(self).pop(name, None)
+        forget_grids(self)
 
     def in_turbulence(self, wind: WindState, grid: WindGrid) -> Self:
         """Return the turbine with the same mean state in another turbulent wind."""

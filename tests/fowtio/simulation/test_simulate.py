@@ -149,7 +149,7 @@ def test_a_random_field_has_the_spectrum_and_the_coherence_of_the_standard():
     )
     omega = 2 * np.pi / 6000 * np.arange(len(field.time) // 2 + 1)
     band = (omega > 0.03) & (omega < 0.3)
-    lines = np.fft.rfft(field.velocity[..., 0], axis=0, norm="forward")[band]
+    lines = np.fft.rfft(field.varying(slice(None))[..., 0], axis=0, norm="forward")[band]
     lines *= np.sqrt(2 / omega[1] / wind_spectrum(wind, omega[band]))[:, None, None]
     assert np.mean(np.abs(lines) ** 2) == pytest.approx(1.0, rel=0.06)
     coherence = np.mean(lines[:, 1:] * lines[:, :-1].conj()).real
