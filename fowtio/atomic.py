@@ -131,14 +131,17 @@ def work_folder(folder: str | Path, *names: str | Path) -> Path:
     return path
 
 
-def write_file(path: str | Path, content: str | bytes | memoryview) -> Path:
-    """Write text (as UTF-8) or bytes through `atomic_file` and return the path.
+def write_file(path: str | Path, content: str | Iterator[str] | bytes | memoryview) -> Path:
+    """Write text (as UTF-8), its pieces, or bytes through `atomic_file` and return the path.
 
     Line ends are not translated: on Windows, the CR LF of an edited deck would become CR CR LF.
     """
     with atomic_file(path) as temporary:
         if isinstance(content, str):
             temporary.write_text(content, encoding="utf-8", newline="")
+        elif isinstance(content, Iterator):
+            with temporary.open("w", encoding="utf-8", newline="") as file:
+                file.writelines(content)
         else:
             temporary.write_bytes(content)
     return Path(path)

@@ -24,6 +24,7 @@ from model.reuse import read_only, shared_results
 T = TypeVar("T")
 
 _CACHED_GRIDS = 1  # an operating point solves one batch at a time
+_BY_GRID = "_by_grid"  # the attribute of an object that holds these results
 _FEW = 50  # fewer frequencies, such as those of the modes, do not displace a grid
 _SMOOTH = 4.0  # largest ratio of four steps that change smoothly
 _BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a damping ratio of 1/12
@@ -220,8 +221,8 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
     @wraps(method)
     def cached(self: Any, omega: NDArray) -> T:
         # A few single frequencies have a separate cache, so that they do not displace a grid.
-        name = f"_{method.__name__}_{'grids' if len(omega) >= _FEW else 'points'}"
-        cache = vars(self).setdefault(name, {})
+        caches = vars(self).setdefault(_BY_GRID, {})
+        cache = caches.setdefault((method.__name__, len(omega) >= _FEW), {})
         key = omega.tobytes()
         # Inserting a result again moves it to the end, so the first is the least recently used.
         result = cache.pop(key, None)
@@ -237,9 +238,7 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
 
 def forget_grids(instance: object) -> None:
     """Free the results that an object keeps for its methods with `cached_by_grid`."""
-    for name in [name for name in vars(instance) if name.endswith(("_grids", "_points"))]:
-        if isinstance(vars(instance)[name], dict):
-            del vars(instance)[name]
+    vars(instance).pop(_BY_GRID, None)
 
 
 def midpoints(values: NDArray) -> NDArray:

@@ -15,7 +15,7 @@ from fowtio.atomic import atomic_folder, path_inside, write_file
 from fowtio.errors import OutputError
 from fowtio.progress import log
 from fowtio.report.document import Document
-from fowtio.report.html import to_html
+from fowtio.report.html import html_pieces, to_html
 from fowtio.report.plot import draw_all
 from fowtio.report.provenance import sha256
 from fowtio.report.workbook import Numbers, write_workbook
@@ -75,7 +75,7 @@ def write_document(
                     remedy = f"All other files are written; print {report} from a browser."
                     document = replace(document, error=OutputError(f"{error}. {remedy}"))
             digests = {name: sha256(temporary / name) for name in _contents(temporary)}
-            write_file(temporary / report.name, to_html(document, pictures, digests))
+            write_file(temporary / report.name, html_pieces(document, pictures, digests))
         written_files = [report.parent / name for name in _contents(temporary)]
     return replace(document, files=[*written_files, *document.files])
 

@@ -50,6 +50,13 @@ _MAP_COLUMNS = 18  # of a heat map, which fill a printed page; more continue bel
 
 
 def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[str, str]) -> str:
+    """Return the `html_pieces` of a report as one text."""
+    return "".join(html_pieces(document, pictures, files))
+
+
+def html_pieces(
+    document: Document, pictures: Mapping[str, Picture], files: Mapping[str, str]
+) -> Iterator[str]:
     """Return the report; `files` are the relative paths and SHA-256 of the files beside it.
 
     Figures and tables are numbered. The first page shows verdicts, alerts and tables, and a later
@@ -73,8 +80,8 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         remedies = [str(alert) for alert in causes if alert.remedy]
         causes = [replace(alert, remedy="") for alert in causes]
     verdicts = [replace(v, reason=typeset_numbers(v.reason)) for v in cover.verdicts]
-    opening = page.blocks(cover.opening)
-    tables = page.blocks(cover.tables)
+    opening = "\n".join(page.blocks(cover.opening))
+    tables = "\n".join(page.blocks(cover.tables))
 
     # A client's report ends with the notes; any other has them before the appendix.
     notes = [
@@ -96,7 +103,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     printed = [section["number"] for section in sections if section["printed"]]
     refers_to_notes = any(bullets.items for bullets in notes) and not cover.for_client
 
-    return environment.get_template("report.html.j2").render(
+    return environment.get_template("report.html.j2").generate(
         version=__version__,
         date=datetime.date.today().isoformat(),
         title=document.title,
@@ -182,9 +189,9 @@ class _Page:
         first = self._counts["Table S"] + 1
         return {"first": first, "fold": [self._table(t, "Table S") for t in section.fold if t]}
 
-    def blocks(self, blocks: Iterable[Block]) -> str:
-        """Return the markup of blocks."""
-        return "\n".join(html for block in blocks for html in self._block(block))
+    def blocks(self, blocks: Iterable[Block]) -> list[str]:
+        """Return the markup of blocks, with each table and figure as one text."""
+        return [html for block in blocks for html in self._block(block)]
 
     def _block(self, block: Block) -> Iterator[str]:
         """Yield the HTML of a block; nothing if the block is empty."""

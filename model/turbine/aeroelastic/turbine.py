@@ -799,6 +799,7 @@ class AeroelasticTurbine(LinearTurbine):
         """Free the tables of blade elements, lags and turbulence, which take up to 80 MB."""
         for name in ("aerodynamic", "_lag", "_turbulent", "_in_steady_wind"):
             vars(self).pop(name, None)
+        vars(self.state).pop("perturbed_poses", None)
         forget_grids(self)
 
     def in_turbulence(self, wind: WindState, grid: WindGrid) -> Self:
