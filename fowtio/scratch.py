@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import math
 import weakref
-from tempfile import TemporaryFile, gettempdir
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from tempfile import SpooledTemporaryFile, TemporaryFile, gettempdir
 from threading import Lock
+from typing import Any
 
 import numpy as np
 from numpy.typing import DTypeLike
@@ -15,26 +19,28 @@ from model.reuse import read_only
 from model.storage import LargeArray
 
 IN_MEMORY = 200e6  # bytes of an array at most, such as the wind field of 20 minutes
+_STORE_IN_MEMORY = 20_000_000  # bytes; a run of a dozen load cases needs no temporary file
 DISK_REMEDY = "free some space there, or set TMPDIR to another folder"
 
 
 class ScratchFile:
-    """A file without a name, which disappears with this object, or if the process is killed."""
+    """Arrays in a temporary file, which disappears with this object or if the process is killed."""
 
-    def __init__(self) -> None:
-        self._stream = TemporaryFile(buffering=0)  # noqa: SIM115 (the finaliser closes it)
+    def __init__(self, open_file: Callable[[], Any] = TemporaryFile) -> None:
+        self._stream = open_file()
         self._lock = Lock()  # threads share the position in the file
-        weakref.finalize(self, self._stream.close)
+        self._close = weakref.finalize(self, self._stream.close)
 
     def write(self, position: int, values: np.ndarray) -> None:
         """Write an array at a position [bytes]; raise OutputError if the disk is full."""
-        rest = np.ascontiguousarray(values).reshape(-1).view(np.uint8).data
         with self._lock:
-            self._stream.seek(position)
             try:
-                while rest:
-                    rest = rest[self._stream.write(rest) :]
+                self._stream.seek(position)
+                self._stream.write(_as_bytes(np.ascontiguousarray(values)))
+                self._stream.flush()
             except OSError as error:
+                with suppress(OSError):  # closing tries to write the rest again
+                    self._close()
                 raise OutputError(
                     f"{gettempdir()} cannot hold the temporary arrays ({error.strerror});"
                     f" {DISK_REMEDY}"
@@ -43,14 +49,15 @@ class ScratchFile:
     def read(self, position: int, shape: tuple[int, ...], dtype: DTypeLike) -> np.ndarray:
         """Return the array that was written at a position [bytes]."""
         values = np.empty(shape, dtype)
-        rest = values.reshape(-1).view(np.uint8).data
         with self._lock:
             self._stream.seek(position)
-            while rest:
-                count = self._stream.readinto(rest)
-                assert count, "these bytes were never written"
-                rest = rest[count:]
+            count = self._stream.readinto(_as_bytes(values))
+        assert count == values.nbytes, "these bytes were never written"
         return values
+
+
+def _as_bytes(contiguous: np.ndarray) -> memoryview:
+    return contiguous.reshape(-1).view(np.uint8).data
 
 
 class FileArray:
@@ -86,7 +93,7 @@ class ArrayStore:
     """Groups of arrays in a temporary file. Only the group that was read last is in memory."""
 
     def __init__(self) -> None:
-        self._file = ScratchFile()
+        self._file = ScratchFile(partial(SpooledTemporaryFile, _STORE_IN_MEMORY))
         self._end = 0  # bytes
         self._groups: list[list[tuple[int, tuple[int, ...], np.dtype]]] = []  # arguments of `read`
         self._last_read: dict[int, list[np.ndarray]] = {}

@@ -255,14 +255,20 @@ def solve_operating_points(
     ModelError
         No turbine model covers a load case, or the floater has no stable equilibrium.
     """
-    check_headings(model, cases)
+    check_cases(model, cases)
     points = dict(known or {})
     for case in cases:
-        if case.shutdown:
-            raise ModelError(f"{case_label(case)} is a transient; give it to fowtio loads")
         if case.operation not in points:
             points[case.operation] = _operating_point(model, case, settings)
     return tuple(points[case.operation] for case in cases)
+
+
+def check_cases(model: Model, cases: Sequence[LoadCase]) -> None:
+    """Raise the errors of `solve_operating_points` that are known without any computation."""
+    check_headings(model, cases)
+    for case in cases:
+        if case.shutdown:
+            raise ModelError(f"{case_label(case)} is a transient; give it to fowtio loads")
 
 
 def check_headings(model: Model, cases: Sequence[LoadCase]) -> None:

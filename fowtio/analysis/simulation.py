@@ -17,7 +17,8 @@ from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.equations import hydro_loads
 from fowtio.analysis.load_case import case_label
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.simulated import sampled_wind, turbine_residuals
+from fowtio.analysis.turbine.simulated import field_bytes, sampled_wind, turbine_residuals
+from fowtio.capacity import require_capacity
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.scratch import large_array
@@ -65,6 +66,10 @@ _TRANSITION = 100.0  # s at full scale, from the end of given waves to their beg
 _LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
 _EXTREMES_STEP = 0.05  # s at full scale; it misses a peak of the first tower mode by 0.3 %
 _GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
+# The growth of the peak memory, as measured for the OC4 semisubmersible and rounded down
+_BYTES_PER_HARMONIC = 7e3
+_BYTES_PER_WIND_STEP = 4.5e3  # in addition, where blade elements sample a wind field
+_BYTES_PER_VALUE = 32  # of the time series, with the copies that convert and write it
 # These forces stand for statistics of the nonlinear ones, or the record has its own.
 _SPECTRAL = (
     ThirdOrderDrag,
@@ -119,6 +124,31 @@ class Realisation:
     azimuth: np.ndarray | None = None
     release: Mapping[str, float] | None = None
     lead_in: Mapping[str, np.ndarray] | None = None
+
+
+def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
+    """Raise ModelError if the memory or the temporary files cannot hold a simulation."""
+    duration = given.count * given.step
+    harmonics = duration * _nyquist_frequency(result, given) / (2 * np.pi)
+    field = field_bytes(result.point.system.linear_turbine, duration)
+    receptance = harmonics * len(_unknowns(result)) ** 2 * np.complex128().itemsize
+    wind_steps = duration / (WIND_STEP * result.model.time_scale) if field else 0.0
+    to_solve = harmonics * _BYTES_PER_HARMONIC + wind_steps * _BYTES_PER_WIND_STEP
+    to_write = float(given.count) * len(result.point.outputs.names) * _BYTES_PER_VALUE
+
+    def remedy(fraction: float) -> str:
+        longest = float(f"{fraction * duration:.2g}")
+        shorter = f"a duration of at most {longest:g} s"
+        if to_write > to_solve:
+            return f"Use a longer time step, or {shorter}."
+        return f"Use {shorter}. For statistics of a longer time, simulate several seeds."
+
+    require_capacity(
+        f"a simulation of {duration:g} s in steps of {given.step:g} s",
+        memory=max(to_solve, to_write),
+        temporary=receptance + (field if given.field is None else 0.0),
+        remedy=remedy,
+    )
 
 
 def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:

@@ -30,6 +30,14 @@ JOBS = {
     "Export for co-simulation and control design": ("fmu", "statespace"),
 }
 _RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise")
+_LESS_MEMORY = {
+    "run": "use fewer frequencies (NFreq), or split the load cases among several studies",
+    "simulate": "use a shorter --duration or record of waves, or a longer --step",
+    "validate": "use shorter reference records, or fewer load cases",
+    "loads": "use fewer --jobs, or fewer frequencies (NFreq)",
+    "bem": "use fewer --jobs, or a coarser mesh",
+    "optimise": "use fewer --jobs",
+}
 
 
 class _CommandsByJob(TyperGroup):
@@ -97,7 +105,7 @@ def main() -> None:
         location = f"{error.filename}: " if error.filename else ""
         message = f"error: {location}{error.strerror or error}"
     except MemoryError:
-        message = "error: not enough memory; use fewer frequencies, headings or load cases"
+        message = f"error: not enough memory; {_memory_remedy(sys.argv[1:])}"
     except Exception as error:
         if "--verbose" in sys.argv:
             raise
@@ -133,6 +141,12 @@ def _keep_freed_memory() -> None:
     # The workers of --jobs read the same thresholds when they start.
     os.environ.setdefault("MALLOC_MMAP_THRESHOLD_", str(size))
     os.environ.setdefault("MALLOC_TRIM_THRESHOLD_", str(2 * size))
+
+
+def _memory_remedy(arguments: list[str]) -> str:
+    """Return how the command of these arguments can do with less memory."""
+    general = "close other programs, or use a computer with more memory"
+    return _LESS_MEMORY.get(arguments[0], general) if arguments else general
 
 
 def _after_interruption(arguments: list[str]) -> str:

@@ -7,7 +7,9 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import path_inside, safe_name
+from fowtio.capacity import require_capacity
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.progress import prefixed
 from fowtio.report.document import EXPLORER, Document, Verbatim
@@ -23,6 +25,11 @@ from fowtio.results.study_results import StudyResults, build, solve_study
 from fowtio.scratch import ArrayStore
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study, load
+
+# What stays in memory, as measured for the OC4 semisubmersible and rounded down
+_BYTES_PER_POINT = 1e6
+_BYTES_PER_CASE = 2e5
+_BYTES_PER_DRAWN_CASE = 1e6
 
 
 def run_studies(
@@ -94,7 +101,9 @@ def _run(
         results = run_farm(build_farm(study))
         document = farm_document(results, "report")
     else:
-        results = solve_study(build(study.with_needed_linearisations()), ArrayStore())
+        model = build(study.with_needed_linearisations())
+        _check_study_size(model.cases, figures)
+        results = solve_study(model, ArrayStore())
         document = run_document(results, sheets=sheets)
         if figures and document.passed:
             explorer_files[EXPLORER] = partial(write_explorer, [results], brief=True)
@@ -108,6 +117,20 @@ def _run(
         data={**document.data, "folder": folder},
     )
     return write_document(document, folder, figures=figures, images=images, pdf=pdf)
+
+
+def _check_study_size(cases: Sequence[LoadCase], figures: bool) -> None:
+    """Raise ModelError if the memory cannot hold the tables and any figures of the load cases."""
+    points = len({case.operation for case in cases})
+    per_case = _BYTES_PER_DRAWN_CASE if figures else _BYTES_PER_CASE
+    require_capacity(
+        f"a run of {len(cases)} load cases",
+        memory=points * _BYTES_PER_POINT + len(cases) * per_case,
+        remedy=lambda fraction: (
+            f"Split the study into parts of at most {max(int(fraction * len(cases)), 1)} load"
+            " cases, or use fowtio loads, which keeps only their statistics."
+        ),
+    )
 
 
 def _combined(errors: Sequence[FowtioError]) -> FowtioError:

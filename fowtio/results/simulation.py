@@ -14,7 +14,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, named_case
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.analysis.simulation import Realisation, check_record_size, simulate_channels
 from fowtio.atomic import atomic_folder, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import write_outb
@@ -72,6 +72,8 @@ def simulated_series(
             duration = DURATION if field is None else field.duration - 2 * field.lead
         # An invalid step or duration gives no samples, which is reported below.
         count = round(duration / step) if 0 < step < duration < np.inf else 0
+        if count:  # before the instants themselves can fill the memory
+            check_record_size(result, Realisation(count=count, step=step, field=field))
         time = step * np.arange(count)
     elif duration or step:
         raise ModelError("given waves have their own duration and step; omit both options")
@@ -97,6 +99,8 @@ def simulated_series(
         field=field,
         start=time[0] + (field.lead if field else 0.0),
     )
+    if waves is not None:
+        check_record_size(result, given)
     log.info(f"simulating {time[-1] - time[0]:.0f} s of {result.case.name}")
     description = f"simulated response to load case {result.case.name}, seed {seed}"
     return in_openfast_units(result, time, simulate_channels(result, given), description)

@@ -14,7 +14,7 @@ from fowtio.analysis.analyse import iter_results, solve_cases
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model, modal_points
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint, check_headings
+from fowtio.analysis.operating_point import OperatingPoint, check_cases
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.results import write_netcdf
@@ -239,7 +239,7 @@ def solve_study(model: StudyModel, store: ArrayStore | None = None) -> StudyResu
     The results are then fit only for being written; see `StoredResult`.
     """
     cases, settings = model.cases, model.settings
-    check_headings(model, cases)
+    check_cases(model, cases)
     groups: dict[Operation, list[LoadCase]] = {}
     for case in sorted(cases, key=lambda case: case.wind_speed):
         groups.setdefault(case.operation, []).append(case)

@@ -19,7 +19,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.analysis.simulation import Realisation, check_record_size, simulate_channels
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.errors import ModelError
 from fowtio.events import (
@@ -98,7 +98,9 @@ def simulate_event(
             f" {step:g} s, {duration:g} s and {seed}"
         )
 
-    time = step * np.arange(round(duration / step) + 1)
+    steps = round(duration / step)
+    check_record_size(result, Realisation(count=steps, step=step))
+    time = step * np.arange(steps + 1)
     log.info(f"simulating {duration:.0f} s of {case.name}")
     # In waves, an unstable floater has no periodic response from which a gust could start.
     is_periodic = not has_waves(case) or all(alert.code != "unstable" for alert in alerts)

@@ -68,7 +68,8 @@ def simulate(
     Raises
     ------
     ModelError
-        The inputs do not suit the load case, or the iteration does not converge.
+        The inputs do not suit the load case, the record is too long for this computer's memory, or
+        the iteration does not converge.
 
     Examples
     --------

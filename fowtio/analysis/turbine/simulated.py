@@ -58,6 +58,14 @@ def sampled_wind(
     return WindOfField(turbine, record, azimuth, turbulence, start, offset)
 
 
+def field_bytes(turbine: LinearTurbine, duration: float) -> float:
+    """Return the size of the random field of `sampled_wind` for a duration [s]; 0 without one."""
+    turbine = _on_rigid_base(turbine)
+    if not (isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and turbine.grid):
+        return 0.0
+    return duration / turbine.grid.step * turbine.grid.size * 3 * np.float32().itemsize
+
+
 def turbine_residuals(
     turbine: LinearTurbine, wind: RecordedWind, model: Model, operation: Operation, variance: float
 ) -> list[Force]:
