@@ -7,6 +7,7 @@ only its statistics, and a tenth of the transfer functions.
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from typing import Any
 
 import numpy as np
 
@@ -56,7 +57,7 @@ class StoredResult(LabelledResult):
             np.asarray(channels.rotation_spectra),
             *result.spectra_by_cause,
         )
-        changes = {
+        changes: dict[str, Any] = {
             "response": _without_equations(result.response),
             "known_spectra": None,
             "known_alerts": loads_alerts(result.model, [result]),
@@ -67,7 +68,7 @@ class StoredResult(LabelledResult):
         return stored
 
     @property
-    def channels(self) -> ChannelResponse:  # type: ignore[override]
+    def channels(self) -> ChannelResponse:
         """Transfer functions of the c channels."""
         transfer, incoherent, rotation, _, _ = self.store[self.group]
         return replace(
@@ -81,7 +82,7 @@ class StoredResult(LabelledResult):
         return from_waves, from_wind
 
     @property
-    def spectra(self) -> np.ndarray:  # type: ignore[override]
+    def spectra(self) -> np.ndarray:
         """One-sided PSDs (n, c) of the channels [unit²/(rad/s)]."""
         return np.add(*self.spectra_by_cause)
 
