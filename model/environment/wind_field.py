@@ -87,10 +87,11 @@ class FrozenTurbulence(ABC):
         """Return `varying` in one piece and at the next step, which after the last is the first."""
         recent = self._recent_pieces
         if (piece := recent.get(number)) is None:
-            end = min((number + 1) * _PIECE, len(self.time))
-            following = end % len(self.time)
-            steps = slice(number * _PIECE, end), slice(following, following + 1)
-            piece = recent[number] = np.concatenate([self.varying(part) for part in steps])
+            end = (number + 1) * _PIECE
+            piece = self.varying(slice(number * _PIECE, end + 1))
+            if end >= len(self.time):
+                piece = np.concatenate([piece, self.varying(slice(1))])
+            recent[number] = piece
             for old in list(recent)[:-_KEPT_PIECES]:
                 recent.pop(old, None)  # another thread may have removed it
         return piece
