@@ -29,8 +29,11 @@ _SMOOTH = 4.0  # largest ratio of four steps that change smoothly
 _BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a damping ratio of 1/12
 _MINIMUM_DAMPING = 1e-10  # keeps the frequencies distinct
 _MOST_GROWTH = 6  # factor by which peaks may increase the number of frequencies
+# Up to 0.5 Hz, the phase of the load on a column 50 m aside then turns by at most 0.3 rad per step.
+_DENSE_STEPS = 320
 _BAND_POINTS = 8  # minimum number of frequencies between two edges
 _NARROWEST = 0.05  # smallest half-width, in steps, that three values of a spectrum can indicate
+_SPLINE_STEP = 0.35  # largest step, in half-widths, at which a spline follows a resonance
 _SUBSTEPS, _REACH = 32, 16  # resampling kernel: values per step, and steps to each side
 
 
@@ -44,6 +47,7 @@ def frequency_grid(
     peaks: Sequence[Peak] = (),
     edges: Sequence[float] = (),
     uniform_below: float = 0.0,
+    dense_below: float = 0.0,
 ) -> np.ndarray:
     """Return `count` logarithmically spaced frequencies [rad/s], denser around resonances.
 
@@ -61,6 +65,8 @@ def frequency_grid(
         Frequencies at which a spectrum is discontinuous [rad/s]. The grid has both sides of each.
     uniform_below : float
         Frequency [rad/s] below which the spacing becomes uniform.
+    dense_below : float
+        Frequency [rad/s] below which wave loads can be interpolated. This too adds to `count`.
 
     Raises
     ------
@@ -75,11 +81,13 @@ def frequency_grid(
 
     # The grid is uniform in a variable u(ω), which is tabulated at `fine` frequencies.
     fine, u = _grid_variable(low, high, natural, damping, uniform_below)
-    if peaks:
+    if peaks or dense_below:
         step = u[-1] / count
         natural = np.append(natural, [peak.frequency for peak in peaks])
         damping = np.append(damping, [peak.damping for peak in peaks])
         fine, u = _grid_variable(low, high, natural, damping, uniform_below)
+        if dense_below:
+            u = _densified(fine, u, step, dense_below)
         count = min(round(u[-1] / step), _MOST_GROWTH * count)
 
     # The edges divide the range into bands. Each has a minimum of points and its share of the rest.
@@ -120,6 +128,23 @@ def _grid_variable(
     return fine, u
 
 
+def _densified(fine: NDArray, u: NDArray, step: float, top: float) -> NDArray:
+    """Return u(ω), steeper where its `step` would exceed a `_DENSE_STEPS`th of `top` [rad/s].
+
+    Above that frequency the added density fades, so that the steps keep changing smoothly.
+    """
+    least_density = step * _DENSE_STEPS / top * np.minimum(top / midpoints(fine), 1.0) ** 4
+    return np.append(0.0, np.cumsum(np.maximum(np.diff(u), least_density * np.diff(fine))))
+
+
+def distinct(omega: NDArray) -> NDArray:
+    """Return a mask of ascending frequencies that keeps one of the two sides of each edge.
+
+    A spline through both would turn the least difference between them into a steep slope.
+    """
+    return np.diff(omega, prepend=-np.inf) > 1e-8 * omega
+
+
 class Peak(NamedTuple):
     """A peak of the spectrum with the index `channel`.
 
@@ -138,12 +163,60 @@ def unresolved_peaks(
 ) -> list[Peak]:
     """Return the peaks of spectra (channels, frequencies) that the grid integrates too coarsely.
 
-    Near a resonance, 1/S is the parabola a ((ω - ω₀)² + b²), which is fitted to three values. A
-    peak is returned if the relative error of its channel's variance exceeds the tolerance, the
+    A peak is returned if the relative error of its channel's variance exceeds the tolerance, the
     largest first. A peak of several channels is returned once. Where `scale` (channels,) is
     positive, the error is relative to that variance instead.
     """
-    # Find the local maxima. Each lies at omega[k + 1], between step[k] and step[k + 1].
+    maxima = _maxima(omega, spectra)
+    channel, centre = maxima.channel, maxima.centre
+
+    # The error is relative to the variance m0 of the channel, or m2 of its rate if that is worse.
+    error = maxima.top * _trapezoidal_error(maxima.curvature, maxima.half_width, maxima.spacing)
+    m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
+    variance = np.minimum(m0, m2 / centre**2)
+    if scale is not None:
+        variance = np.where(scale[channel] > 0, scale[channel], variance)
+    return maxima.peaks(error / np.maximum(variance, 1e-200), tolerance)
+
+
+def narrow_peaks(omega: NDArray, squares: NDArray) -> list[Peak]:
+    """Return the resonances of squared magnitudes (terms, frequencies) that a spline would miss.
+
+    However low such a peak is, it counts. Its error is the step over its half-width.
+    """
+    maxima = _maxima(omega, squares)
+    return maxima.peaks(maxima.spacing / maxima.half_width, _SPLINE_STEP)
+
+
+class _Maxima(NamedTuple):
+    """The local maxima of spectra S, near which top / S is curvature ((ω - centre)² + half_width²).
+
+    Each lies at the frequency with the index `at`, where the grid has the step `spacing` [rad/s].
+    """
+
+    channel: NDArray
+    at: NDArray
+    top: NDArray
+    centre: NDArray
+    half_width: NDArray
+    curvature: NDArray
+    spacing: NDArray
+
+    def peaks(self, error: NDArray, tolerance: float) -> list[Peak]:
+        """Return those whose error exceeds a tolerance, the largest first."""
+        # Maxima at the same or adjacent frequencies are one peak, which has their largest error.
+        peaks: dict[int, Peak] = {}
+        damping = self.half_width / self.centre
+        for i in np.argsort(-error)[: np.count_nonzero(error > tolerance)]:
+            k = self.at[i]
+            if not peaks.keys() & {k - 1, k, k + 1}:
+                peaks[k] = Peak(int(self.channel[i]), self.centre[i], damping[i], error[i])
+        return list(peaks.values())
+
+
+def _maxima(omega: NDArray, spectra: NDArray) -> _Maxima:
+    """Fit a resonance to the three values at each maximum of spectra (channels, frequencies)."""
+    # Each maximum lies at omega[k + 1], between step[k] and step[k + 1].
     step = np.diff(omega)
     inner = spectra[:, 1:-1]
     smooth = (step[1:] < 100 * step[:-1]) & (step[:-1] < 100 * step[1:])  # no spectral jump
@@ -156,23 +229,7 @@ def unresolved_peaks(
     a = (before / step[k] + after / step[k + 1]) / (2 * spacing)
     shift = (step[k + 1] - after / step[k + 1] / a) / 2  # of the vertex ω₀ from the grid point
     b = np.sqrt(np.maximum(1 / a - shift**2, (_NARROWEST * spacing) ** 2))
-    centre = omega[k + 1] + shift
-
-    # The error is relative to the variance m0 of the channel, or m2 of its rate if that is worse.
-    error = top * _trapezoidal_error(a, b, spacing)
-    m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
-    variance = np.minimum(m0, m2 / centre**2)
-    if scale is not None:
-        variance = np.where(scale[channel] > 0, scale[channel], variance)
-    error /= np.maximum(variance, 1e-200)
-
-    # Maxima at the same or adjacent frequencies are one peak, which has their largest error.
-    peaks: dict[int, Peak] = {}
-    largest_first = np.argsort(-error)[: np.count_nonzero(error > tolerance)]
-    for i in largest_first:
-        if not peaks.keys() & {k[i] - 1, k[i], k[i] + 1}:
-            peaks[k[i]] = Peak(int(channel[i]), centre[i], b[i] / centre[i], error[i])
-    return list(peaks.values())
+    return _Maxima(channel, k + 1, top, omega[k + 1] + shift, b, a, spacing)
 
 
 def _trapezoidal_error(a: NDArray, b: NDArray, spacing: NDArray) -> NDArray:

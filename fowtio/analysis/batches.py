@@ -32,7 +32,8 @@ class Batch:
     """Load cases that differ in their wave spectra only, on one frequency grid omega [rad/s].
 
     With `resolved_lines`, dynamic mooring lines are solved at more frequencies. `peaks` are those
-    of earlier solutions, at which the grid has further frequencies.
+    of earlier solutions, at which the grid has further frequencies. For `dense_below`, see
+    `frequency_grid`.
     """
 
     model: Model
@@ -44,11 +45,13 @@ class Batch:
     rotor: RotorSimulation | None
     resolved_lines: bool = False
     peaks: tuple[Peak, ...] = ()
+    dense_below: float = 0.0
 
     def refined_at(self, peaks: Sequence[Peak]) -> Batch:
         """Return the batch with further frequencies at some peaks."""
         known = (*self.peaks, *peaks)
-        omega = load_case_grid(self.point, self.cases[0].seas, self.settings, known)
+        seas = self.cases[0].seas
+        omega = load_case_grid(self.point, seas, self.settings, known, self.dense_below)
         return replace(self, omega=omega, peaks=known)
 
 

@@ -66,17 +66,23 @@ def sea_edges(seas: Sequence[SeaState]) -> tuple[float, ...]:
 
 
 def load_case_grid(
-    point: OperatingPoint, seas: Sequence[SeaState], settings: Settings, peaks: Sequence[Peak] = ()
+    point: OperatingPoint,
+    seas: Sequence[SeaState],
+    settings: Settings,
+    peaks: Sequence[Peak] = (),
+    dense_below: float = 0.0,
 ) -> np.ndarray:
     """Return the frequencies (n,) [rad/s], refined at the peaks of earlier solutions.
+
+    Below the frequency `dense_below` [rad/s], they suffice to interpolate the wave loads.
 
     Raises
     ------
     ModelError
         One end of the range is given, and it lies beyond the default of the other.
     """
-    modes = point.modes
-    return common_grid([point], modes.frequency, modes.damping_ratio, seas, settings, peaks)
+    natural, damping = point.modes.frequency, point.modes.damping_ratio
+    return common_grid([point], natural, damping, seas, settings, peaks, dense_below)
 
 
 def common_grid(
@@ -86,6 +92,7 @@ def common_grid(
     seas: Sequence[SeaState],
     settings: Settings,
     peaks: Sequence[Peak],
+    dense_below: float = 0.0,
 ) -> np.ndarray:
     """Return one frequency grid [rad/s] for the operating points of several floaters.
 
@@ -116,6 +123,7 @@ def common_grid(
         peaks=[*dict.fromkeys(h for point in points for h in _steady_harmonics(point)), *peaks],
         edges=sea_edges(seas),
         uniform_below=_UNIFORM_BELOW * scale,
+        dense_below=dense_below,
     )
 
 

@@ -15,6 +15,7 @@ from model.describe import brief_repr
 from model.dynamics import batch
 from model.environment.airy import wave_kinematics, wavenumber
 from model.environment.current import current_velocity
+from model.frequencies import distinct
 from model.mooring.line_model import LegShapes, leg_matrices, leg_shapes, rope_stiffening
 from model.mooring.mesh import Mesh, leg_meshes, node_properties
 from model.mooring.network import MooringSystem
@@ -28,7 +29,6 @@ FREQUENCIES = np.concatenate([[0.005], np.arange(1, 11) * 4 / 11, np.geomspace(4
 _DRAG_FREQUENCIES = FREQUENCIES[np.r_[0, 2:10, 11:22:2, 25:44:6]]  # that drag is iterated at
 _PROBES = (FREQUENCIES[2:28] + FREQUENCIES[3:29]) / 2  # at which their interpolation is tested
 _CREEP_FREQUENCIES = np.r_[np.geomspace(0.01, 0.25, 7), 0.54]  # further ones for viscoelastic ropes
-_SAME = 1e-8  # relative difference of the two frequencies at the cut-off of a spectrum
 _WATER_SHAPES = 8  # of each line, that the motion of the water along a leg is combined of
 _LONGEST = 1  # index of the frequency below which the displacement of the water is held constant
 
@@ -163,7 +163,7 @@ def resolving_frequencies(system: MooringSystem, omega: np.ndarray) -> np.ndarra
     coarse = _coarse_frequencies(system)
     low, high = FREQUENCIES[[_LONGEST, -1]] * system.frequency_scale
     grid = np.r_[coarse[coarse <= low], omega[(omega > low) & (omega < high)], high]
-    return grid[np.diff(grid, prepend=0.0) > _SAME * grid]  # without near duplicates
+    return grid[distinct(grid)]
 
 
 def _coarse_frequencies(system: MooringSystem) -> np.ndarray:

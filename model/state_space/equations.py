@@ -17,6 +17,7 @@ from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.dofs import platform_matrix, reindex
+from model.frequencies import distinct
 from model.froude import frequency_factor
 from model.hydro.radiation import retardation_transform
 from model.loads.channels import LinearOutputs, channel_output_matrix
@@ -94,8 +95,8 @@ class LinearEquations:
 
     @property
     def band(self) -> NDArray:
-        """Lowest and highest frequency at which the responses to waves are fitted [rad/s]."""
-        return _BAND * frequency_factor(self.system.time_scale)
+        """The `fitted_band` [rad/s]."""
+        return fitted_band(self.system)
 
     @property
     def loads(self) -> dict[str, str]:
@@ -156,13 +157,21 @@ class LinearEquations:
         A load is either a force on a DOF or a term that adds directly to an output channel.
         Locks are rigid: only the virtual work in the `System.free_motion` must vanish.
         """
-        dofs = len(self.dofs)
-        unit_forces, unit_direct_terms = np.split(np.eye(dofs + len(self.outputs.names)), [dofs])
-        forces, output_matrix = np.split(self.motion_loads(omega), [dofs], axis=1)
+        forces, output_matrix = np.split(self.motion_loads(omega), [len(self.dofs)], axis=1)
         free = self.system.free_motion
         impedance = free.T @ (1j * loss_factor * self.stiffness - forces) @ free
-        motion = free @ np.linalg.inv(impedance) @ (free.T @ unit_forces)
-        return motion, output_matrix @ motion + unit_direct_terms
+        receptance = free @ np.linalg.inv(impedance) @ free.T
+
+        # A direct term moves nothing, and adds to its own channel alone.
+        channels = len(self.outputs.names)
+        direct = np.broadcast_to(np.eye(channels), (len(omega), channels, channels))
+        motion = np.pad(receptance, [(0, 0), (0, 0), (0, channels)])
+        return motion, np.concatenate([output_matrix @ receptance, direct], axis=2)
+
+
+def fitted_band(system: System) -> NDArray:
+    """Return the lowest and highest frequency at which responses to waves are fitted [rad/s]."""
+    return _BAND * frequency_factor(system.time_scale)
 
 
 def force_signals(dofs: Sequence[str]) -> dict[str, str]:
@@ -227,8 +236,9 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     per_drive = (remainder - static) / known.drive(omega)
     resonant = response.lines is not None and response.lines.resolved
     # Straight lines between the frequencies would cut off the resonances of mooring lines.
+    nodes = distinct(omega)
     spline = scipy.interpolate.make_interp_spline(
-        omega, per_drive, k=3 if resonant else 1, check_finite=False
+        omega[nodes], per_drive[nodes], k=3 if resonant else 1, check_finite=False
     )
     return replace(
         known,

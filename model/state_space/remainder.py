@@ -289,7 +289,7 @@ def missed_line_loads(
     error = (equations.remainder(omega) - fit(omega)) * line_loads(equations)[:, None]
     receptance, _ = equations.responses(omega)
     # `receptance @ loads` is the motion, which the factor `drive` = iω turns into a velocity.
-    return (error * equations.drive(omega)) @ receptance @ loads
+    return (error * equations.drive(omega)) @ (receptance @ loads)
 
 
 def _fewest_poles(

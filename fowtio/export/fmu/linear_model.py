@@ -30,7 +30,7 @@ from fowtio.export.state_space.fit import (
     fitting_settings,
     heading_columns,
     solved_case,
-    with_line_resonances,
+    with_resolved_loads,
 )
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import operating_point_alerts, require_stable
@@ -304,7 +304,7 @@ def _solved(
         try:
             (result,) = solve_cases(operating_points, [case])
             if case in required:
-                result = with_line_resonances(operating_points, result)
+                result = with_resolved_loads(result)
         except FowtioError as error:
             if case in required:
                 raise

@@ -28,11 +28,10 @@ from fowtio.export.state_space.check import (
     undamped_frequencies,
 )
 from fowtio.export.state_space.fit import (
-    FINE_GRID,
     fitting_settings,
     response_to,
     solved_case,
-    with_line_resonances,
+    with_resolved_loads,
 )
 from fowtio.export.state_space.loops import Loop, rotor_loop
 from fowtio.export.state_space.model import LinearModel, about_point
@@ -113,14 +112,12 @@ def state_space(
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
         case = replace(case, turbulence=None)
     settings = settings or model.settings
-    # The wave loads on members are interpolated, and their phases turn fast in short waves.
-    operating_points = assemble_model(
-        model, [case], fitting_settings(settings, refinement=FINE_GRID if model.hull else 1)
-    )
+    operating_points = assemble_model(model, [case], fitting_settings(settings))
     operating_points = replace(operating_points, tangent_rotor=True)
     require_plausible(operating_point_alerts(operating_points), case.name)
     (result,) = solve_cases(operating_points)
-    results = StudyResults.of(operating_points, [with_line_resonances(operating_points, result)])
+    result = with_resolved_loads(result, members=model.hull is not None)
+    results = StudyResults.of(operating_points, [result])
     linear = _best_fit(results[0], headings, closed=loop == "closed")
     alerts = by_severity([*linear.alerts, *concerning(results.alerts, [case.name])])
     return replace(linear, alerts=tuple(alerts))

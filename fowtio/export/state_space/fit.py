@@ -9,8 +9,9 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
-from fowtio.analysis.analyse import point_response, solve_cases
-from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.analyse import point_response, solve_batch
+from fowtio.analysis.batches import Batch
+from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
@@ -18,36 +19,58 @@ from fowtio.export.state_space.loops import with_closed_loop
 from fowtio.progress import log
 from model.dynamics.excitation import Excitation
 from model.dynamics.settings import Settings
+from model.frequencies import Peak, narrow_peaks
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.loads.channels import ChannelResponse, LinearOutputs, channel_response
-from model.state_space.equations import LinearEquations, solved_equations
+from model.state_space.equations import LinearEquations, fitted_band, solved_equations
 from model.state_space.excitation import WaveForce, wave_loads
 from model.state_space.reduction import Reduction, reduce_equations
 from model.system.response import Response
 
-FINE_GRID = 6  # times the default number of frequencies
 
-
-def fitting_settings(settings: Settings, refinement: int = 1) -> Settings:
+def fitting_settings(settings: Settings) -> Settings:
     """Return settings with the default grid, which covers the band and resolves all modes."""
-    count = max(settings.frequency_count, refinement * Settings().frequency_count)
+    count = max(settings.frequency_count, Settings().frequency_count)
     return replace(
         settings, frequencies=(), frequency_low=None, frequency_high=None, frequency_count=count
     )
 
 
-def with_line_resonances(points: OperatingPoints, result: LoadCaseResult) -> LoadCaseResult:
-    """Return a load case on a grid that resolves the impedance of its mooring lines.
+def with_resolved_loads(result: LoadCaseResult, *, members: bool = False) -> LoadCaseResult:
+    """Return a load case with the further frequencies that an interpolation of its loads needs.
 
     The grid of `analyse` resolves the peaks of the spectra. Weakly damped lines also resonate where
-    the sea has no energy, and the fits interpolate their impedance at all frequencies.
+    the sea has no energy, and the wave loads on the `members` of an elastic hull turn fast in short
+    waves. Without either, the load case is returned as it is.
     """
-    lines = result.response.lines
-    if lines is None or not lines.resolved:
+    resolved_lines = result.solver_settings.resolved_lines
+    if not (resolved_lines or members):
         return result
-    fine = replace(points, settings=fitting_settings(points.settings, FINE_GRID))
-    (result,) = solve_cases(fine, [result.case])
+    _, band_top = fitted_band(result.point.system)
+    batch = Batch(
+        model=result.model,
+        settings=result.settings,
+        cases=[result.case],
+        point=result.point,
+        omega=result.omega,
+        drift=result.drift,
+        rotor=result.rotor,
+        resolved_lines=resolved_lines,
+        dense_below=band_top,
+    )
+    peaks = [*result.refined_peaks, *_line_resonances(result.response, band_top)]
+    (result,) = solve_accurately(solve_batch, batch.refined_at(peaks))
     return result
+
+
+def _line_resonances(response: Response, top: float) -> list[Peak]:
+    """Return the narrow peaks of the lines' impedance below a frequency [rad/s]."""
+    lines = response.lines
+    if lines is None or not lines.resolved:
+        return []
+    impedance = np.einsum("iin->in", lines.force[:, : len(lines.force)])
+    peaks = narrow_peaks(lines.omega, np.abs(impedance) ** 2)
+    return [peak for peak in peaks if peak.frequency < top]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
