@@ -49,9 +49,9 @@ RADIATION_STEP, WAVE_STEP = 0.01, 0.003
 # Radiation data beyond this multiple of the band have little weight: their irregular frequencies
 # would limit the accuracy of the whole fit.
 NEAR_BAND = 1.2
+_MOST_JOINT_LOADS = 10  # the effort of fitting wave loads together grows with their number cubed
 SPEED_RATE = "force_rotor_speed_velocity"
 """The signal that holds the angular acceleration of a controlled rotor."""
-"""Returns the result of a function, given that function and its arguments."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -296,9 +296,9 @@ def reduce_equations(
         Time shift of the elevations [s], whatever error it leaves; it needs `jointly` to be False.
         By default the shift is as long as the data require.
     jointly : bool
-        Fit all wave loads together by their effect on the RAOs, with what the other fits miss. The
-        effort grows with the cube of their number. False does so only for those on the platform,
-        and aims at a small mean error where the largest one cannot be small.
+        Fit all wave loads together by their effect on the RAOs, with what the other fits miss, if
+        they are few. Otherwise only those on the platform are fitted so, with the aim of a small
+        mean error where the largest one cannot be small.
     like : Reduction, optional
         The reduction at another operating point, whose fits of radiation and waves are reused.
     call : callable
@@ -330,8 +330,9 @@ def reduce_equations(
     if jointly:
         for column in set(inputs.values()):
             waves = waves.plus(column, *fitter.misfit(fitted, indices.index(column)))
-    else:
-        waves = _with_missed_line_loads(equations, remainder, waves)
+    jointly = jointly and len(waves.names) <= _MOST_JOINT_LOADS
+    if not jointly:
+        waves = _with_missed_line_loads(equations, remainder, exact_waves)
         fitted = replace(fitted, remainder=with_exact_tensions(equations, remainder))
     fitted = replace(fitted, radiation=radiation)
 

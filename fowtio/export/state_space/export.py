@@ -175,8 +175,7 @@ def _fitted_model(
     solved = solved_case(result, _outputs(result), response)
     equations, waves, channels = solved.equations, solved.waves, solved.channels
 
-    # The reduction approximates the frequency-dependent forces by rational functions. With an
-    # elastic hull, fitting the wave loads on all modes and members jointly would take minutes.
+    # The reduction approximates the frequency-dependent forces by rational functions.
     fit_rotor = result.rotor is not None
     _, band_top = equations.band
     reduction = solved.reduced(
@@ -184,7 +183,6 @@ def _fitted_model(
         elevations=bool(headings),
         fit_rotor=fit_rotor,
         long_shift=long_shift,
-        jointly=result.model.hull is None,
         sea=1.0 * (waves.omega < band_top),  # a flat spectrum, because the fit must suit any sea
     )
     loads = waves.loads(equations, result.omega, indices)
