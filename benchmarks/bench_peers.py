@@ -1,4 +1,4 @@
-"""Processor times beside RAFT and OpenFAST.
+"""Processor times beside RAFT and OpenFAST. Run it in the root of the project.
 
     python benchmarks/bench_peers.py [--repeat 3] [--accept]
 
@@ -17,20 +17,12 @@ from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from long_jobs import LARGE, ONE_CASE, TABLE, large_study
 from speed_page import printed_block
 
 ROOT = Path(__file__).resolve().parents[1]
 ONE_THREAD = dict.fromkeys(("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"), "1")
-LARGE = ROOT / "validation/scorecard/semi_15mw/main.fst"
 OPENFAST_SECONDS = 100.0  # simulated; the time for one hour is extrapolated from them
-STUDY = f"""------- FOWTIO STUDY FILE -------
-The load case of the comparison with OpenFAST
-"{LARGE.as_posix()}"  Deck
-------- LOAD CASES -------
-Name  WindSpeed  Turbulence  Hs   Tp
-op18  18         B           4.5  11.5
-END
-"""
 
 
 def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
@@ -47,10 +39,19 @@ def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
     return raft["setup_s"] + raft["case_s"], own["setup_s"] + own["case_s"]
 
 
-def whole_command(folder: Path, *options: str) -> float:
-    """Return the processor time of `fowtio run` for the 15 MW case, with its start-up."""
-    study = folder / "op18.fowt"
-    study.write_text(STUDY, encoding="utf-8")
+def in_python(study: Path) -> float:
+    """Return the processor time for each load case of a study, including the reading."""
+    import fowtio
+
+    start = time.process_time()
+    loaded = fowtio.load(study)
+    fowtio.analyse(fowtio.build(loaded), loaded.load_cases)
+    return (time.process_time() - start) / len(loaded.load_cases)
+
+
+def whole_command(study: Path, *options: str) -> float:
+    """Return the processor time of `fowtio run`, with its start-up."""
+    folder = study.parent
     command = [sys.executable, "-m", "fowtio", "run", study, "--quiet", "-o", folder / "results"]
     environment = os.environ | {"FOWTIO_REUSE": "0", "PYTHONDONTWRITEBYTECODE": ""}
     subprocess.run([*command, *options], check=True, env=environment)  # compiles the modules
@@ -82,13 +83,15 @@ def beside_openfast() -> dict[str, tuple[float, float]]:
         log = next(folder.glob("runs/*/openfast.log")).read_text()
         value, unit = re.findall(r"Simulation CPU Time: +(\S+) +(\w+)", log)[0]
         fowtio.run_study(study)  # imports the modules
-        start = time.process_time()
-        fowtio.analyse(fowtio.build(LARGE), [case])
+        one, table = folder / "one.fowt", folder / "table.fowt"
+        one.write_text(large_study(ONE_CASE), encoding="utf-8")
         own = {
-            "one load case": time.process_time() - start,
-            "whole command, no figures": whole_command(folder, "--no-figures"),
-            "whole command with figures": whole_command(folder),
+            "one load case": in_python(one),
+            "whole command, no figures": whole_command(one, "--no-figures"),
+            "whole command with figures": whole_command(one),
         }
+        table.write_text(large_study(TABLE), encoding="utf-8")
+        own["each of 100 load cases"] = in_python(table)
     hour = float(value) * {"seconds": 1, "minutes": 60}[unit] * 3600 / OPENFAST_SECONDS
     return {f"Against OpenFAST: {job}": (hour, seconds) for job, seconds in own.items()}
 

@@ -26,7 +26,7 @@ from tests.support import ROOT
 from validation.tools.third_party import SHARED
 
 FOLDERS = ("validation/scripts", "validation/moorings", "benchmarks")
-HELPERS = {"driver", "hindcast_record", "speed_page"}  # modules that the scripts import
+HELPERS = {"driver", "hindcast_record", "long_jobs", "speed_page"}  # that the scripts import
 SCRIPTS = {
     path.stem: path.relative_to(ROOT)
     for folder in FOLDERS

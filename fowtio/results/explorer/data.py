@@ -97,12 +97,13 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
                 }
             )
         group_data.append(_description(group) | {"solved": solved, "omitted": omitted})
+    lines = {point: _lines(point) for point in {point for point, _ in first_results}}
     return {
         "title": origin(model)["title"],
         "settings": operating_points.settings,
         "duration": operating_points.settings.duration,
         "points": group_data,
-        "operating": [_operating_point(result) for result in first_results.values()],
+        "operating": [_operating_point(r, lines[r.point]) for r in first_results.values()],
         "scene": _scene(model),
     }
 
@@ -184,7 +185,7 @@ def _rounded(values: np.ndarray) -> list[float]:
     return [float(f"{value:.5g}") for value in values]
 
 
-def _operating_point(result: LoadCaseResult) -> dict[str, Any]:
+def _operating_point(result: LoadCaseResult, lines: dict[str, Any] | None) -> dict[str, Any]:
     """Return the channels, frequencies, natural modes and mooring shapes for the explorer page.
 
     The page stores them once for all results with the same operating point and frequency grid.
@@ -195,7 +196,7 @@ def _operating_point(result: LoadCaseResult) -> dict[str, Any]:
         "omega": _rounded(result.omega[_plotted(result)]),
         "rotating": result.case.wind_speed > 0 and result.case.parked is None,
         "modes": _modes(result.point),
-        "lines": _lines(result.point),
+        "lines": lines,
     }
 
 
@@ -226,17 +227,12 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
     if system is None or state is None:
         return None
 
-    def shape(offset: np.ndarray) -> np.ndarray:
-        positions, _ = line_profiles(system, mooring_state(system, offset), _LINE_POINTS)
-        return positions
-
-    # Each step displaces one motion only, so its maximum is its size.
-    rates = [
-        (shape(state.offset + step) - shape(state.offset - step)) / (2 * step.max())
-        for step in np.diag(_STEP)
-    ]
-    flat = np.reshape(rates, (len(rates), -1))
-    return {"shape": encoded(shape(state.offset)), "rates": encoded(flat)}
+    steps = np.diag(_STEP)
+    offsets = state.offset + np.vstack([np.zeros(len(steps)), steps, -steps])
+    shapes, _ = line_profiles(system, mooring_state(system, offsets), _LINE_POINTS)
+    ahead, behind = np.split(shapes[1:].reshape(2 * len(steps), -1), 2)
+    rates = (ahead - behind) / (2 * steps.max(axis=1, keepdims=True))
+    return {"shape": encoded(shapes[0]), "rates": encoded(rates)}
 
 
 def _scene(model: Model) -> dict[str, Any]:
