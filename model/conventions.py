@@ -10,12 +10,15 @@ Theory: docs/reference/conventions.md
 
 from __future__ import annotations
 
-from typing import Any
+from copy import copy
+from typing import Any, TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.reuse import shared_results
+
+T = TypeVar("T")
 
 PLATFORM_DOFS = ("surge", "sway", "heave", "roll", "pitch", "yaw")
 TOWER_FORE_AFT = "tower_fa1"
@@ -42,6 +45,15 @@ def frozen(array: ArrayLike, dtype: type = float) -> NDArray:
     out: NDArray = np.array(array, dtype=dtype)
     out.setflags(write=False)
     return out
+
+
+def in_single_precision(instance: T) -> T:
+    """Return a copy of a dataclass whose real arrays do not raise the precision of long series."""
+    single = copy(instance)
+    for name, value in vars(instance).items():
+        if isinstance(value, np.ndarray) and value.dtype == float:
+            object.__setattr__(single, name, frozen(value, dtype=np.float32))
+    return single
 
 
 def freeze(instance: object, **shapes: tuple[int | str | None, ...]) -> None:
@@ -104,7 +116,7 @@ def unit_vector(angle: ArrayLike) -> NDArray:
 
 def wrapped(angle: Any) -> Any:
     """Return angles (...) [rad] from -π to π."""
-    return (angle + np.pi) % (2 * np.pi) - np.pi
+    return angle - 2 * np.pi * np.floor(angle / (2 * np.pi) + 0.5)  # a remainder is far slower
 
 
 def even_angles(count: int) -> NDArray:
@@ -138,10 +150,15 @@ def rotation(vector: ArrayLike) -> NDArray:
     -------
     (..., 3, 3) array
     """
-    s = skew(np.asarray(vector, dtype=float))
-    half_turns = np.linalg.norm(vector, axis=-1)[..., None, None] / np.pi
-    # Rodrigues's formula, with sin(a) / a and (1 - cos a) / a² in forms that are finite at a = 0
-    return np.eye(3) + np.sinc(half_turns) * s + np.sinc(half_turns / 2) ** 2 / 2 * (s @ s)
+    v = np.asarray(vector, dtype=float)
+    square = np.einsum("...i,...i->...", v, v)[..., None]
+    half_turns = np.sqrt(square) / np.pi
+    # Rodrigues's formula cos a I + sin(a) / a S(v) + (1 - cos a) / a² v vᵀ, finite at a = 0
+    second = np.sinc(half_turns / 2) ** 2 / 2
+    matrix = skew(np.sinc(half_turns) * v)
+    matrix += (second * v)[..., :, None] * v[..., None, :]
+    np.einsum("...ii->...i", matrix)[...] += 1 - second * square
+    return matrix
 
 
 def rotation_rate(vector: ArrayLike) -> NDArray:

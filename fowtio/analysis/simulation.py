@@ -512,10 +512,7 @@ def _channels(
     )
 
     # The effect of the motion.
-    output_matrix = channel_output_matrix(outputs, on_grid)
-    for band in record.bands():
-        motion = solved.motion[band, :, None]
-        amplitudes[band] += (record.at_harmonics(output_matrix, band) @ motion)[..., 0]
+    amplitudes += record.applied(channel_output_matrix(outputs, on_grid), solved.motion)
 
     # Harmonic 0 holds twice the mean. A channel's mean is that of the frequency-domain result, plus
     # its slope (`position`) times the shift of the mean motion from that result.

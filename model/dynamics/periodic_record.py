@@ -6,6 +6,7 @@ Theory: docs/theory/methods.md#harmonic-balance
 from __future__ import annotations
 
 from dataclasses import dataclass
+from itertools import pairwise
 
 import numpy as np
 import scipy.fft
@@ -88,6 +89,21 @@ class PeriodicRecord:
     def at_harmonics(self, values: NDArray, band: slice = slice(None)) -> NDArray:
         """Interpolate values (n, ...) from the `grid` to all harmonics (f, ...), or to a band."""
         return interpolate(self.omega[band], self.grid.omega, values)
+
+    def applied(self, matrices: NDArray, amplitudes: NDArray) -> NDArray:
+        """Return the products (harmonics, i) of matrices (n, i, j) and amplitudes (harmonics, j).
+
+        The matrices are given on the `grid`. The products are interpolated instead of them, which
+        is the same at a fraction of the cost. Harmonic 0 of the result is zero.
+        """
+        out = np.zeros((len(amplitudes), matrices.shape[1]), complex)
+        orders = np.rint(self.grid.omega / self.omega[1]).astype(int).tolist()
+        for k, (first, following) in enumerate(pairwise(orders)):
+            before, after = amplitudes[first:following] @ matrices[k : k + 2].mT
+            share = np.arange(following - first)[:, None] / (following - first)
+            out[first:following] = before + share * (after - before)
+        out[-1] = matrices[-1] @ amplitudes[-1]
+        return out
 
     def in_waves(self, transfer: NDArray) -> NDArray:
         """Return the Fourier amplitudes (harmonics, outputs) of linear responses to the waves.

@@ -69,7 +69,8 @@ class FrozenTurbulence(ABC):
         """
         x, y, z = np.moveaxis(position, -1, 0)
         # The turbulence is frozen: a point at x sees what passed the origin x / U earlier.
-        field_time = (time - x.T / self.mean_speed).T % self.duration
+        field_time = (time - x.T / self.mean_speed).T
+        field_time -= self.duration * np.floor(field_time / self.duration)
         # Convert the three coordinates to fractional indices on the uniform axes of the field.
         axes = (field_time, self.time), (z, self.z), (y, self.y)
         step, row, column = [(value - axis[0]) / (axis[1] - axis[0]) for value, axis in axes]

@@ -23,6 +23,7 @@ from numpy.typing import NDArray
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.airy import wave_kinematics, wavenumber
 from model.environment.current import current_velocity
+from model.mooring.lumped_step import advance_nodes
 from model.mooring.spans import solve_spans
 from model.mooring.system import MooringForces, MooringSystem
 
@@ -88,7 +89,8 @@ class LumpedLeg:
             np.r_[a, nodes, b] for nodes, (a, b) in zip(inner, first_point + ends, strict=True)
         ]
         unit = np.eye(first_point + len(self.points))
-        self.difference = np.vstack([np.diff(unit[path], axis=0) for path in paths])
+        self.ends = np.vstack([np.column_stack([path[:-1], path[1:]]) for path in paths])
+        self.difference = unit[self.ends[:, 1]] - unit[self.ends[:, 0]]
         self.end_elements = np.array([np.cumsum(counts) - 1, np.cumsum(counts) - counts])  # b, a
         self.is_held = np.r_[[False] * first_point, ~np.isin(self.points, system.points["connect"])]
 
@@ -137,52 +139,29 @@ class LumpedLeg:
 
         held_points = self.points[self.is_held[-len(self.points) :]]
         held = self.static.point_position[:, held_points].T
-        held = scipy.signal.resample(held, len(time) * substeps, axis=-1)
+        held = np.ascontiguousarray(scipy.signal.resample(held, len(time) * substeps, axis=-1))
         position = self._static_shape(starts % len(time))
         velocity = np.zeros_like(position)
-        water = self._water_velocity(record, position.mean(axis=-1))
+        water = np.ascontiguousarray(self._water_velocity(record, position.mean(axis=-1)))
 
+        retardation = np.full(len(self.length), 2 * _DAMPING_RATIO / self.highest_frequency)
+        elements = np.column_stack([self.length, self.stiffness, retardation])
+        nodes = np.hstack([*self.mass, *self.drag, *self.load])
+        tension = np.empty((len(elements), len(starts)))
         tensions = np.zeros((len(starts), lead_in + window, 2, len(self.lines)))
         for sample in range(lead_in + window):
-            flow = water[..., (starts + sample) % water.shape[-1]]
+            flow = water.take((starts + sample) % water.shape[-1], axis=-1)
             # The tension of an instant is the mean over the interval around it.
             first = (starts + sample) * substeps - substeps // 2
             for substep in range(substeps):
-                following = held[..., (first + substep + 1) % held.shape[-1]]
-                acceleration, tension = self._acceleration(position, velocity, flow)
-                velocity += step * acceleration
+                following = held.take((first + substep + 1) % held.shape[-1], axis=-1)
+                advance_nodes(position, velocity, flow, self.ends, elements, nodes, step, tension)
                 velocity[:, self.is_held] = (following - position[:, self.is_held]) / step
                 self._stop_at_seabed(position, velocity, step)
                 position += step * velocity
                 tensions[:, sample] += np.moveaxis(tension[self.end_elements], -1, 0) / substeps
             tensions[:, sample] += self._weight_to_ends(position)
         return tensions[:, lead_in:].reshape(-1, 2, len(self.lines))[: len(time)]
-
-    def _acceleration(
-        self, position: NDArray, velocity: NDArray, flow: NDArray
-    ) -> tuple[NDArray, NDArray]:
-        """Return the accelerations of the nodes, and the tensions (elements, windows)."""
-        chord = self.difference @ position
-        stretched = np.sqrt(_dot(chord, chord))
-        direction = chord / stretched
-        rate = _dot(direction, self.difference @ velocity)
-        retardation = 2 * _DAMPING_RATIO / self.highest_frequency
-        elongation = stretched - self.length[:, None] + retardation * rate
-        tension = self.stiffness[:, None] * np.maximum(elongation, 0.0)  # a chain cannot push
-
-        tangent = np.abs(self.difference.T) @ direction
-        tangent /= np.sqrt(_dot(tangent, tangent)) + 1e-12
-        relative = flow - velocity
-        along = _dot(relative, tangent)
-        across = relative - along * tangent
-        normal_drag, axial_drag = self.drag
-        force = self.load - self.difference.T @ (tension * direction)
-        force += normal_drag * np.sqrt(_dot(across, across)) * across
-
-        normal_mass, axial_mass = self.mass
-        axial_force = _dot(force, tangent)
-        axial = (axial_force + axial_drag * np.abs(along) * along) / axial_mass
-        return force / normal_mass + (axial - axial_force / normal_mass) * tangent, tension
 
     def _stop_at_seabed(self, position: NDArray, velocity: NDArray, step: float) -> None:
         """Limit the downward velocities, so that no node passes the seabed in a time step [s]."""
@@ -241,7 +220,3 @@ def _node_fractions(system: MooringSystem, lines: NDArray, resting: NDArray) -> 
         )
         nodes.append(fractions if rises else 1 - fractions[::-1])
     return nodes
-
-
-def _dot(one: NDArray, other: NDArray) -> NDArray:
-    return np.einsum("i...,i...->...", one, other)

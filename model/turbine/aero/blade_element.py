@@ -473,13 +473,14 @@ def polar_coefficients(blade: BladeSections, attack: NDArray) -> tuple[NDArray, 
     count = len(blade.angle)
     position = (attack - blade.angle[0]) / (blade.angle[1] - blade.angle[0])
     position -= (count - 1) * np.floor(position / (count - 1))  # the polars have the period 2 π
-    below = np.minimum(position.astype(np.intp), count - 2)
-    fraction = position - below
+    whole = np.minimum(np.floor(position), count - 2)
+    fraction = position - whole
 
     # In the flattened tables, the polar of each section follows that of the one before.
-    below += np.arange(len(blade.radius)) * count
-    lift, drag = blade.lift.ravel(), blade.drag.ravel()
-    return (
-        lift[below] + fraction * (lift[below + 1] - lift[below]),
-        drag[below] + fraction * (drag[below + 1] - drag[below]),
-    )
+    below = whole.astype(np.intp) + np.arange(len(blade.radius)) * count
+
+    def interpolated(table: NDArray) -> NDArray:
+        before = table.take(below)
+        return before + fraction * (table.ravel()[1:].take(below) - before)
+
+    return interpolated(blade.lift), interpolated(blade.drag)

@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model import fourier
-from model.conventions import wrapped
+from model.conventions import in_single_precision, wrapped
 from model.storage import pieces
 from model.turbine.aero.blade_element import lift_and_drag, polar_coefficients
 from model.turbine.aero.unsteady_in_time import unsteady_coefficients
@@ -60,6 +60,9 @@ class AirInTime:
         self.state = with_each_blade(turbine)
         self.turbulence = turbulence
         self.map_blocks = map_blocks
+        unsteady = self.air.aerodynamics.unsteady
+        self._blade = in_single_precision(self.air.aerodynamics.blade)
+        self._unsteady = unsteady and in_single_precision(unsteady)
         # The distance of each blade element from the shaft [m], averaged over the azimuths.
         from_shaft = np.linalg.norm(self.mean.elements.radial[0], axis=-1).mean(axis=0)
         self.wake = WakeTable(self.mean.blades, np.maximum(from_shaft, 1e-6))
@@ -70,7 +73,7 @@ class AirInTime:
         `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. For
         an operating rotor, the times [s] must cover one period in even steps.
         """
-        step = time[1] - time[0]
+        step = float(time[1] - time[0])
         blocks = pieces(len(time), _BLOCK)
 
         def elements_of(block: slice) -> BladeElementsInPose:
@@ -159,35 +162,34 @@ class AirInTime:
         (instants, nodes, 3) are the positions of the drag nodes and the wind normal to the tower.
         """
         influence = self.air.aerodynamics.tower_influence
-        disturbance = np.zeros_like(points)
+        disturbance = np.zeros(points.shape)
         if influence is None:
             return disturbance
 
         # The influence ends one radius above the tower top.
         up = pose.platform[..., 2]
-        height = np.einsum("tbei,ti->tbe", points - pose.origin[:, None, None], up)
+        height = (points - pose.origin[:, None, None]).reshape(len(up), -1, 3) @ up[..., None]
         highest = influence.tower.height[-1] + influence.tower.diameter[-1] / 2
-        beside = np.nonzero(height < highest)  # indices of instant, blade and element
-        instant, _, _ = beside
-        height = height[beside]
+        beside = np.flatnonzero(height < highest)  # among the points of all instants
+        instant = beside // height.shape[1]
+        height = height.take(beside)
 
         # Each point meets the flow around the section of the tower at its height.
         levels = self.mean.drag.heights
         index = np.interp(height, levels, np.arange(len(levels)))
         below = np.minimum(index.astype(int), len(levels) - 2)
-        share = (index - below)[:, None]
-        centre, wind = (
-            (1 - share) * values[instant, below] + share * values[instant, below + 1]
-            for values in (nodes, across)
-        )
-        aside = np.cross(up[instant], wind)
-        arm = points[beside] - centre
-        speed = np.sqrt(np.vecdot(wind, wind))
+        share = (index - below).astype(np.float32)
+        sections = [nodes[:, : len(levels)], across, np.cross(up[:, None], across)]
+        table = np.array(sections, np.float32).transpose(0, 3, 1, 2).reshape(3, 3, -1)
+        lower, upper = (table.take(instant * len(levels) + below + k, axis=2) for k in (0, 1))
+        centre, wind, aside = lower + share * (upper - lower)  # each is (3, points)
+        arm = points.reshape(-1, 3).take(beside, axis=0).T.astype(np.float32, order="C") - centre
+        speed = np.sqrt((wind * wind).sum(axis=0))
         # The disturbance along and across the wind, as fractions of its speed.
         u, v = influence.velocity(
-            np.vecdot(arm, wind) / speed, np.vecdot(arm, aside) / speed, height
+            (arm * wind).sum(axis=0) / speed, (arm * aside).sum(axis=0) / speed, height
         )
-        disturbance[beside] = u[:, None] * wind + v[:, None] * aside
+        disturbance.reshape(-1, 3)[beside] = (u * wind + v * aside).T
         return disturbance
 
     def _induced_velocity(self, flow: NDArray, step: float) -> NDArray:
@@ -216,15 +218,15 @@ class AirInTime:
 
         `flow` (instants, elements, 4) includes the induced velocity, and has the time `step` [s].
         """
-        blade, unsteady = self.air.aerodynamics.blade, self.air.aerodynamics.unsteady
-        axial, tangential, attitude, _ = np.moveaxis(flow, -1, 0).astype(float, order="C")
+        blade, unsteady = self._blade, self._unsteady
+        axial, tangential, attitude, _ = np.moveaxis(flow, -1, 0).astype(np.float32, order="C")
         attack = np.arctan2(axial, tangential) - attitude
         if self.air.operating and unsteady is not None:
             speed = np.sqrt(axial**2 + tangential**2)
             lift, drag = unsteady_coefficients(blade, unsteady, wrapped(attack), speed, step)
         else:
             lift, drag = polar_coefficients(blade, attack)
-        per_length = lift_and_drag(blade, axial, tangential, lift, drag, self.air.density)
+        per_length = lift_and_drag(blade, axial, tangential, lift, drag, float(self.air.density))
         return per_length * blade.length[:, None]
 
     def _total_loads(self, elements: BladeElementsInPose, force: NDArray, drag: NDArray) -> NDArray:

@@ -27,8 +27,8 @@ _LULL = (0.85 * HIGHEST_TIP_SPEED_RATIO, HIGHEST_TIP_SPEED_RATIO)  # over these,
 class NonlinearBlades(Force, NonlinearForce):
     """All loads of the air and the periodic weight of the blades, less the linear terms.
 
-    The first pass has the linear loads of the wind, because blade pitch and rotor speed do not
-    follow the wind yet. The azimuth is that of its rotor speed. If the azimuth followed every pass,
+    The first passes have the linear loads of the wind, because blade pitch and rotor speed do not
+    follow the wind yet. The azimuth is that of their rotor speed. If the azimuth followed every pass,
     the blades would meet other gusts each time, and the passes could not converge.
     """
 
@@ -67,8 +67,12 @@ class NonlinearBlades(Force, NonlinearForce):
             # The update changes the effective wind speed. The correction takes up that change, so
             # that their sum, the wind of the controller's simulation, stays the same.
             simulated_wind = self.wind.effective + correction
-            self.wind.residual(motion)  # it renews the azimuth and the effective wind speed
+            linear = self.wind.residual(motion)  # it renews azimuth and effective wind speed
             correction = simulated_wind - self.wind.effective
+            # The motion is still that in the gusts of the old azimuth, and too far off to be worth
+            # the blade elements. An idling rotor needs them nevertheless, for its speed.
+            if self.air.air.operating:
+                return np.insert(linear, len(self.turbine.dofs), 0.0, axis=1)
         loads, correction = self._nonlinear(motion, correction)
         return np.insert(loads, len(self.turbine.dofs), correction, axis=1)
 
@@ -161,12 +165,9 @@ class NonlinearBlades(Force, NonlinearForce):
         As in the solver, the load per motion is interpolated from the grid to the harmonics.
         """
         turbine, record = self.turbine, self.record
-        loads = np.zeros((len(motion), len(turbine.row_selection)), complex)
-        if turbine.has_lag:
-            for band in record.bands():
-                lag = record.at_harmonics(turbine.lag(record.grid.omega), band)
-                loads[band] = (lag @ motion[band, :, None])[..., 0]
-        return loads
+        if not turbine.has_lag:
+            return np.zeros((len(motion), len(turbine.row_selection)), complex)
+        return record.applied(turbine.lag(record.grid.omega), motion)
 
     def _attainable(self, correction: NDArray) -> NDArray:
         """Return the amplitudes of a wind correction that fades where it cannot balance the torque.
