@@ -52,8 +52,18 @@ def sampled_wind(
     translation = offset[:3]
     apex = turbine.state.pose.apex[0]  # the same at every azimuth
     hub = (apex + translation) @ turbine.aerodynamic.air.wind.axes  # in the axes of the wind
-    field = field or random_field(turbine.turbulence, turbine.grid, hub, record.period, rng)
-    return WindOfField(turbine, record, azimuth, field, start, offset)
+    turbulence = field or random_field(
+        turbine.turbulence, turbine.grid, hub, record.period, rng, record.allocate
+    )
+    return WindOfField(turbine, record, azimuth, turbulence, start, offset)
+
+
+def field_bytes(turbine: LinearTurbine, duration: float) -> float:
+    """Return the size of the random field of `sampled_wind` for a duration [s]; 0 without one."""
+    turbine = _on_rigid_base(turbine)
+    if not (isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and turbine.grid):
+        return 0.0
+    return duration / turbine.grid.step * turbine.grid.size * 3 * np.float32().itemsize
 
 
 def turbine_residuals(
