@@ -10,7 +10,7 @@ from fowtio.design.floater.from_hull import new_study as new_study
 from fowtio.design.optimisation.run import OptimisationResult as OptimisationResult
 from fowtio.design.optimisation.run import optimise_study as optimise_study
 from fowtio.design.sweep import sweep as sweep
-from fowtio.design.tuning.tune import Tuning as Tuning
+from fowtio.design.tuning.trial import Tuning as Tuning
 from fowtio.design.tuning.tune import tune as tune
 from fowtio.errors import FowtioError as FowtioError
 from fowtio.errors import ModelError as ModelError

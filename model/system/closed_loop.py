@@ -152,7 +152,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     )
 
 
-class _Floater:
+class FrozenFloater:
     """The floater with other linear rotors, while drag and moorings keep their linearisation.
 
     A rotor changes only the k equations of its signals, so the motions follow from an update of
@@ -203,7 +203,7 @@ def _with_residual(response: Response, rotor: RotorResponse, receptance: NDArray
 
 def simulated_part(response: Response, rotor: RotorResponse) -> Response:
     """Return the part of a response that is due to the inputs and the residual of its rotor."""
-    return _Floater(response, rotor).response
+    return FrozenFloater(response, rotor).response
 
 
 def replicates(
@@ -215,7 +215,7 @@ def replicates(
     estimates their sampling errors. `whole` holds the estimates from all records of the `sample`
     with equal weights, and `response` is the floater's response with that rotor.
     """
-    floater = _Floater(response, whole.response)
+    floater = FrozenFloater(response, whole.response)
     for weights in replicate_weights(sample.records.groups):
         rotor = identify(sample, whole.response.nacelle, weights)
         changed = floater.with_rotor(rotor)
@@ -262,7 +262,7 @@ def solve_closed_loop(
         First estimate, such as that with the nacelle at rest.
     """
     rotor = start
-    floater = _Floater(solve_with(rotor), rotor)
+    floater = FrozenFloater(solve_with(rotor), rotor)
     response = floater.response
     thrust = np.zeros_like(records.wind)  # the part that the linear rotor does not explain
     probed = None  # the rotor's response to the probes; later passes reuse it
@@ -276,7 +276,7 @@ def solve_closed_loop(
 
         response = floater.with_rotor(rotor)
         if _relative_change(_monitored_std(response, rotor), linearised_std) > _SAME_DRAG:
-            floater = _Floater(solve_with(rotor), rotor)
+            floater = FrozenFloater(solve_with(rotor), rotor)
             response = floater.response
             linearised_std = _monitored_std(response, rotor)
 

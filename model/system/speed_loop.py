@@ -138,36 +138,47 @@ class SpeedLoop:
         omega = np.empty(0)
         determinants = np.empty((3, 0))  # of the closed loop, the broken loop and the plant
         for _ in range(_REFINEMENTS):
-            new_determinants = self._determinants(controller, new_omega, drag_damping)
+            plant, plant_phase = self.plant(new_omega, drag_damping)
+            new_determinants = [*_determinants(controller(new_omega), plant), plant_phase]
             omega, order = np.unique(np.append(omega, new_omega), return_index=True)
             determinants = np.hstack([determinants, new_determinants])[:, order]
 
             # However narrow a resonance is, the phase of a determinant turns there: refine it.
-            turns = np.angle(determinants[:, 1:] / determinants[:, :-1])
-            coarse = np.abs(turns).max(axis=0) > _LARGEST_TURN
+            coarse = np.abs(_turns(determinants)).max(axis=0) > _LARGEST_TURN
             if not coarse.any():
                 break
             new_omega = np.linspace(omega[:-1][coarse], omega[1:][coarse], 9)[1:-1].ravel()
-
-        # Nyquist criterion: over all frequencies, an integrator adds a quarter of a turn to the
-        # phase of the closed loop's determinant, and each unstable pole takes half a turn.
-        closed_turns, _, _ = turns
-        stable = closed_turns.sum() > -np.pi / 4
         closed, broken, _ = determinants
-        return Margins(omega=omega, gain=closed / broken - 1, stable=bool(stable))
+        return _margins(omega, closed, broken)
 
-    def _determinants(self, controller: Block, omega: NDArray, drag_damping: NDArray) -> NDArray:
-        """Return the determinants (3, frequencies) of the closed loop, broken loop and plant.
 
-        With the controller C and the plant P, the first is det(I - C P). The second is the same
-        without the PI controller. Of the third, only the phase factor is given.
-        """
-        plant, plant_phase = self.plant(omega, drag_damping)
-        gains = controller(omega)
-        closed = np.linalg.det(np.eye(2) - gains @ plant)
-        gains[:, 0, 0] = 0.0  # removes the PI controller, from generator speed to blade pitch
-        broken = np.linalg.det(np.eye(2) - gains @ plant)
-        return np.array([closed, broken, plant_phase])
+def margins_on_grid(omega: NDArray, controller: NDArray, plant: NDArray) -> Margins:
+    """Return the margins from the responses of a controller and of `SpeedLoop.plant`.
+
+    Both are given at frequencies omega [rad/s], which must resolve the resonances of the plant.
+    """
+    return _margins(omega, *_determinants(controller, plant))
+
+
+def _determinants(controller: NDArray, plant: NDArray) -> tuple[NDArray, NDArray]:
+    """Return det(I - C P) of the closed loop, and the same without the PI controller."""
+    without_pi = controller.copy()
+    without_pi[:, 0, 0] = 0.0  # from generator speed to blade pitch
+    closed, broken = np.linalg.det(np.eye(2) - np.array([controller, without_pi]) @ plant)
+    return closed, broken
+
+
+def _turns(values: NDArray) -> NDArray:
+    """Return the changes of phase [rad] of values (..., frequencies) between the frequencies."""
+    return np.angle(values[..., 1:] / values[..., :-1])
+
+
+def _margins(omega: NDArray, closed: NDArray, broken: NDArray) -> Margins:
+    """Return loop gain and stability from the determinants of the closed and the broken loop."""
+    # Nyquist criterion: over all frequencies, an integrator adds a quarter of a turn to the
+    # phase of the closed loop's determinant, and each unstable pole takes half a turn.
+    stable = _turns(closed).sum() > -np.pi / 4
+    return Margins(omega=omega, gain=closed / broken - 1, stable=bool(stable))
 
 
 def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:

@@ -27,8 +27,8 @@ from fowtio.design.floater.hull_moorings import (
 )
 from fowtio.design.floater.model import DESIGN_OPTIONS, model_of
 from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.design.tuning.evaluator import discon_path
 from fowtio.design.tuning.report import outcome, tuning_alerts
-from fowtio.design.tuning.tune import discon_path
 from fowtio.design.tuning.tune import tune as tuned
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.discon import with_gains

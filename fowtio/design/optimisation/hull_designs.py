@@ -23,7 +23,7 @@ from fowtio.design.floater.from_hull import (
 from fowtio.design.optimisation.criteria import SearchBasis, first_basis
 from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
-from fowtio.design.tuning.tune import Targets
+from fowtio.design.tuning.trial import Targets
 from fowtio.lazy import joblib
 from fowtio.lifetime.design_cases import BinWidths, site_load_cases
 from fowtio.lifetime.directions import directions_of

@@ -16,8 +16,10 @@ from fowtio.design.floater.from_hull import tuning_model, write_gains
 from fowtio.design.optimisation.criteria import governing_basis, utilisations
 from fowtio.design.optimisation.design import fatigue_settings
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.tuning.evaluator import discon_path
 from fowtio.design.tuning.report import outcome
-from fowtio.design.tuning.tune import Targets, discon_path, tune
+from fowtio.design.tuning.trial import Targets
+from fowtio.design.tuning.tune import tune
 from fowtio.errors import FowtioError
 from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.study import FatigueStudy, fatigue_study

@@ -14,7 +14,8 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.atomic import write_file
-from fowtio.design.tuning.tune import Trial, Tuning, discon_path
+from fowtio.design.tuning.evaluator import discon_path
+from fowtio.design.tuning.trial import Trial, Tuning
 from fowtio.formats.openfast.discon import with_gains
 from fowtio.report.chart import (
     BLUE,

@@ -37,6 +37,10 @@ class Filter:
     def __post_init__(self) -> None:
         freeze(self, numerator=("n",), denominator=("m",))
 
+    def __call__(self, omega: NDArray) -> NDArray:
+        """Return the frequency response at omega [rad/s]."""
+        return np.polyval(self.numerator, 1j * omega) / np.polyval(self.denominator, 1j * omega)
+
     def then(self, other: Filter) -> Filter:
         """Return both filters in series."""
         return Filter(

@@ -86,6 +86,16 @@ class RandomRecords:
         """The probability of each record within its group."""
         return self.groups * self.probability
 
+    def first_group(self) -> RandomRecords:
+        """Return the records of the first group alone."""
+        return RandomRecords(
+            step=self.step,
+            count=self.count,
+            waves=self.by_group(self.waves)[0].copy(),
+            wind=self.by_group(self.wind)[0].copy(),
+            weights=self.by_group(self.within_group)[0],
+        )
+
     def by_group(self, values: NDArray) -> NDArray:
         """Return values (..., records) as (groups, ..., records per group)."""
         return np.moveaxis(values.reshape(*values.shape[:-1], self.groups, -1), -2, 0)

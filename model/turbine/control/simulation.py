@@ -11,13 +11,13 @@ Theory: docs/theory/operation.md#the-rotor
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
-from model.reuse import cached_property, read_only, shared_results
+from model.reuse import cached_property, read_only
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.performance import RotorPerformance, performance_in_turbulence
 from model.turbine.control import time_step
@@ -40,6 +40,7 @@ _SPEED_NOISE, _MODEL_NOISE, _MEAN_NOISE = 0.02, 1e-5, 2.0**2 / 600  # its noise 
 _LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s: a transient decays in long steps, then in the given ones
 _NO_ESTIMATOR = WindEstimator(kind="filter", gain=0.0, measured=PASS, output=PASS)
 _NO_SMOOTHER = SetPointSmoother(torque_gain=0.0, pitch_gain=0.0, filter=PASS)
+_TABLES = ("load_table", "induction_table", "estimator_table", "_operating_curves", "kalman_tables")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -135,6 +136,29 @@ class ControlledRotor:
     @cached_property
     def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:
         return _steady_guess(self, self.start_winds)
+
+    @cached_property
+    def kalman_tables(self) -> dict[float, tuple[NDArray, NDArray]]:
+        """The `kalman_gains` that have been computed, by time step."""
+        return {}
+
+    def with_pitch_gains(self, tuned: RotorController) -> ControlledRotor:
+        """Return the rotor with the PI gains and the floating feedback of another controller.
+
+        No table depends on these gains, so both rotors share them.
+        """
+        assert self.controller.pitch is not None
+        assert tuned.pitch is not None
+        pitch = replace(
+            self.controller.pitch,
+            schedule=tuned.pitch.schedule,
+            proportional=tuned.pitch.proportional,
+            integral=tuned.pitch.integral,
+        )
+        controller = replace(self.controller, pitch=pitch, floating=tuned.floating)
+        rotor = replace(self, controller=controller)
+        vars(rotor).update({name: getattr(self, name) for name in _TABLES})
+        return rotor
 
     @property
     def limits(self) -> NDArray:
@@ -540,8 +564,14 @@ def _reached_speed(rotor: ControlledRotor, wind: NDArray, ratios: NDArray) -> ND
     return speeds[rows, np.where(accelerates[rows, start[:, 0]], faster, slower)]
 
 
-@shared_results(8)  # every simulation of a rotor needs the same gains
 def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
+    """Return the `_steady_kalman_gains`, which all simulations of a rotor share."""
+    if step not in rotor.kalman_tables:
+        rotor.kalman_tables[step] = read_only(_steady_kalman_gains(rotor, step))
+    return rotor.kalman_tables[step]
+
+
+def _steady_kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
     """Return wind speeds [m/s] and the steady gains (winds, 3) of ROSCO's extended Kalman filter.
 
     Its states are the rotor speed, which is measured, the turbulence and the mean wind speed. With

@@ -1,0 +1,306 @@
+"""The search for gains: cheap estimates propose a controller, and a full analysis judges it.
+
+Source: Alexandrov et al. (1998), for the trust region about corrected estimates.
+
+Theory: docs/theory/operation.md#the-search-for-gains
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from typing import NamedTuple
+
+import numpy as np
+import scipy
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.design.tuning.estimates import Estimates, Position, corrected
+from fowtio.design.tuning.evaluator import Evaluator, with_responses
+from fowtio.design.tuning.trial import Targets, Trial, Tuning
+from fowtio.errors import ModelError
+from fowtio.progress import ProgressBar, log
+from model.catalogue import STEEL_EXPONENT
+from model.turbine.control.controller import RotorController
+
+_TRIALS = 8
+_FARTHEST = 1.0  # of each variable from the first guess
+_LEAST_DECAY = 1.1  # ζ ω over that of the rotor alone; below 1, PC_GS_KP changes its sign
+_RESERVE = np.array([0.005, 0.001])  # of margin and overspeed: the search ends near its limits
+# The cost is the DEL in per cent, plus these weights times the shortfalls of margin and overspeed.
+_PENALTY = np.array([3000.0, 1000.0])
+_LEAST_GAIN = 0.05  # of the cost, for which another trial is made
+_NEAR_LIMIT = (
+    0.015  # of the overspeed; a load case that is slower by more does not steer the search
+)
+_DIFFERENCE = 0.04  # step of the slopes; it spans the small kinks that switches and maxima cause
+_ITERATIONS = 6
+_SLACK_UNIT = 0.01  # of the shortfalls, in which they vary about as much as the other variables
+
+
+class SearchSpace:
+    """The variables of the search, which are changes from a first guess of the targets.
+
+    They are the changes of the logarithms of ω, of ζ ω at rated and at cut-out wind speed and of
+    the corner frequency, and the change of the factor on the feedback.
+    """
+
+    def __init__(self, evaluator: Evaluator) -> None:
+        generic = evaluator.generic
+        self._feedback = evaluator.usual_feedback
+        self._corner = evaluator.pitch_frequency
+        self._omega = generic.usual_frequency(self._corner)
+        self._decay = generic.usual_damping(self._omega) * self._omega  # ζ ω [1/s]
+
+        self.upper = _FARTHEST * np.array([1, 1, 1, self._feedback, self._feedback])
+        self.lower = -self.upper
+        least_decay = _LEAST_DECAY * generic.natural_decay
+        self.lower[1:3] = np.log(np.maximum(least_decay / self._decay, np.exp(-_FARTHEST)))
+
+    def targets(self, position: Position) -> Targets:
+        """Return the targets at a position."""
+        log_omega, *log_decays, log_corner, feedback_change = position
+        omega = self._omega * np.exp(log_omega)
+        zeta, zeta_cut_out = self._decay * np.exp(log_decays) / omega
+        return Targets(
+            omega=float(omega),
+            zeta=float(zeta),
+            zeta_cut_out=float(zeta_cut_out),
+            feedback=float(1 + feedback_change) * self._feedback,
+            corner=float(self._corner * np.exp(log_corner)),
+        )
+
+    def position(self, targets: Targets | None) -> Position:
+        """Return the position within the bounds that is nearest to targets, or the first guess."""
+        position = np.zeros(len(Targets._fields))
+        if targets is not None:
+            decays = np.array([targets.zeta, targets.zeta_cut_out]) * targets.omega
+            position[:3] = np.log([targets.omega / self._omega, *decays / self._decay])
+        if targets is not None and self._feedback and targets.corner:
+            position[3:] = np.log(targets.corner / self._corner), targets.feedback - 1
+        return tuple(np.clip(position, self.lower, self.upper))
+
+    def slowed(self, position: Position) -> Position:
+        """Return the position with the slowest integrator and the same proportional gain."""
+        return (self.lower[0], *position[1:])
+
+
+class Outcome(NamedTuple):
+    """The logarithm of the DEL, and by how much each margin and each overspeed misses its limit."""
+
+    log_del: float
+    low_margins: np.ndarray
+    overspeeds: np.ndarray
+
+    @property
+    def shortfalls(self) -> np.ndarray:
+        """The largest shortfalls (2,) of margin and overspeed; zero if the limit is met."""
+        return np.array([self.low_margins.max(initial=0.0), self.overspeeds.max(initial=0.0)])
+
+    @property
+    def cost(self) -> float:
+        """One number that ranks outcomes nearly as `Tuning.rank` does; infinite if undefined."""
+        cost = 100 * self.log_del + _PENALTY @ self.shortfalls
+        return float(cost) if np.isfinite(cost) else np.inf
+
+
+def cheapest(
+    outcome: Callable[[Position], Outcome], start: Position, lower: np.ndarray, upper: np.ndarray
+) -> Position:
+    """Return the position of the least cost that a descent from `start` finds within bounds.
+
+    The two shortfalls are further variables, so that the problem is smooth and has a solution even
+    if no position meets the limits.
+
+    Source: Nocedal and Wright (2006), section 18.3 (SQP in elastic mode).
+    """
+    first = outcome(start)
+    if np.isinf(first.cost):
+        return start
+    size = len(start)
+    counts = len(first.low_margins), len(first.overspeeds)
+    # The cost, and the constraints that must not be negative, per unit of the two shortfalls
+    per_shortfall = np.vstack([_PENALTY * _SLACK_UNIT, np.repeat(np.eye(2), counts, axis=0)])
+    costs = {}
+
+    @cache
+    def at(position: Position) -> np.ndarray:
+        """Return the cost and the constraints for shortfalls of zero."""
+        found = outcome(position)
+        costs[position] = found.cost
+        if np.isinf(found.cost):  # a diverging rotor counts as worse than the start in all respects
+            return at(start) + np.append(100.0, np.full(sum(counts), -1 / _SLACK_UNIT))
+        misses = np.append(found.low_margins, found.overspeeds)
+        return np.append(100 * (found.log_del - first.log_del), -misses / _SLACK_UNIT)
+
+    def values(variables: np.ndarray) -> np.ndarray:
+        position = np.clip(variables[:size], lower, upper)
+        return at(tuple(position)) + per_shortfall @ variables[size:]
+
+    def slopes(variables: np.ndarray) -> np.ndarray:
+        position = np.clip(variables[:size], lower, upper)
+        columns = np.zeros((len(per_shortfall), size))
+        for k in np.flatnonzero(lower < upper):
+            room = np.array([upper[k], lower[k]]) - position[k]
+            step = np.clip(max(room, key=abs), -_DIFFERENCE, _DIFFERENCE)
+            moved = position + step * np.eye(size)[k]
+            columns[:, k] = (at(tuple(moved)) - at(tuple(position))) / step
+        return np.hstack([columns, per_shortfall])
+
+    scipy.optimize.minimize(
+        lambda x: values(x)[0],
+        np.append(start, first.shortfalls / _SLACK_UNIT),
+        jac=lambda x: slopes(x)[0].copy(),
+        method="SLSQP",
+        bounds=[*zip(lower, upper, strict=True), (0, None), (0, None)],
+        constraints={
+            "type": "ineq",
+            "fun": lambda x: values(x)[1:],
+            "jac": lambda x: slopes(x)[1:],
+        },
+        options={"maxiter": _ITERATIONS, "ftol": _LEAST_GAIN / 5},
+    )
+    return min(costs, key=lambda position: costs[position])
+
+
+class GainSearch:
+    """The search for the least DEL with a required `margin`, and a limit of the `overspeed`.
+
+    The overspeed is limited in the load cases of the DEL and in the `checked` ones.
+    """
+
+    def __init__(
+        self, evaluator: Evaluator, checked: Sequence[LoadCase], margin: float, overspeed: float
+    ) -> None:
+        """Analyse the given controller, which gives the first estimates."""
+        self._evaluator = evaluator
+        self._space = SearchSpace(evaluator)
+        self._estimates = Estimates(evaluator, self._controller)
+        self._trials: dict[Position, Trial] = {}
+        before = evaluator.trial(None, checked, self._estimates.observe)
+        self._margins = self._estimates.margins(before)
+        self._tuning = Tuning(
+            before=before,
+            after=None,
+            trials=(),
+            cases=evaluator.cases,
+            margin=margin,
+            overspeed=overspeed,
+        )
+
+    def _controller(self, position: Position) -> RotorController:
+        controller = self._evaluator.tuned(self._space.targets(position)).controller
+        assert isinstance(controller, RotorController)
+        return controller
+
+    def run(self, start: Targets | None) -> Tuning:
+        """Return the tuning with the best trial. The search begins at `start`, or at a guess."""
+        first = self._space.position(start)
+        radius = 2 * _FARTHEST  # of the trust region about the best trial
+        tried: list[Position] = []
+        bar = ProgressBar("tuning, %d of at most %d trials", 0, _TRIALS)
+        while len(tried) < _TRIALS:
+            centre = min(self._trials, key=self._cost, default=first)
+            position, critical, gain = self._proposal(centre, radius)
+            if position in tried and not self._trials:  # no estimate leads to a solution
+                position = self._space.slowed(first)
+            if gain < _LEAST_GAIN or position in tried:
+                # The search ends unless a further load case reveals a higher overspeed.
+                if self._check_leader():
+                    continue
+                break
+
+            tried.append(position)
+            with bar.step():
+                self._try(position, critical)
+            if position != min(self._trials, key=self._cost, default=None):
+                radius = np.abs(np.subtract(position, centre)).max() / 2 or radius
+
+        while self._check_leader():
+            pass
+        trials = list(self._trials.values())
+        best = min([self._tuning.before, *trials], key=self._tuning.rank)
+        return replace(self._tuning, after=best, trials=trials)
+
+    def _try(self, position: Position, critical: Sequence[LoadCase]) -> None:
+        """Add the trial at a position, unless its gains are so unstable that it has no solution."""
+        targets = self._space.targets(position)
+        with suppress(ModelError):
+            trial = self._evaluator.trial(targets, critical, self._estimates.observe)
+            if np.isfinite(trial.overspeed):
+                self._trials[position] = trial
+
+    def _cost(self, position: Position) -> float:
+        """Return the cost of a trial by its full analysis."""
+        trial = self._trials[position]
+        low_margin, overspeed = self._tuning.shortfalls(trial)[:, None]
+        return Outcome(np.log(trial.fatigue), low_margin, overspeed).cost
+
+    def _check_leader(self) -> bool:
+        """Analyse the best trial in all load cases; return whether that worsened its rank.
+
+        Further load cases can only worsen a trial, so only the leader needs all of them.
+        """
+        rank, before = self._tuning.rank, self._tuning.before
+        position = min(self._trials, key=lambda x: rank(self._trials[x]), default=None)
+        if position is None or rank(before) <= rank(leader := self._trials[position]):
+            return False
+        log.info("tuning: checking the best trial up to cut-out")
+        checked = with_responses(leader, list(before.responses), self._estimates.observe)
+        self._trials[position] = checked
+        return rank(checked) > rank(leader)
+
+    def _proposal(self, centre: Position, radius: float) -> tuple[Position, list[LoadCase], float]:
+        """Return the best position by the estimates, within a `radius` about a `centre`.
+
+        It comes with the load cases in which the overspeed can decide there, and with the expected
+        fall of the cost below that of the best trial.
+        """
+        estimates, fatigue_cases = self._estimates, self._evaluator.cases
+        if not set(fatigue_cases) <= set(estimates.cases):  # the given controller has no solution
+            return centre, [], np.inf
+        responses = {case: estimates.responses(case, self._trials) for case in estimates.cases}
+        known = {x: np.array([m.modulus[0] for m in t.margins]) for x, t in self._trials.items()}
+        margins = corrected(self._margins, known)
+        margin, overspeed = self._tuning.margin + _RESERVE[0], self._tuning.overspeed - _RESERVE[1]
+        steering = list(fatigue_cases)
+
+        def outcome(position: Position) -> Outcome:
+            log_dels, overspeeds = np.transpose([responses[case](position) for case in steering])
+            damage = np.mean(np.exp(STEEL_EXPONENT * log_dels[: len(fatigue_cases)]))
+            log_del = np.log(damage) / STEEL_EXPONENT
+            return Outcome(log_del, margin - margins(position), overspeeds - overspeed)
+
+        def critical(position: Position) -> list[LoadCase]:
+            speeds = {
+                case: np.nan_to_num(at(position)[1], nan=np.inf) for case, at in responses.items()
+            }
+            return [case for case in speeds if speeds[case] >= max(speeds.values()) - _NEAR_LIMIT]
+
+        lower = np.maximum(self._space.lower, np.subtract(centre, radius))
+        upper = np.minimum(self._space.upper, np.add(centre, radius))
+        position = centre
+        # The margin of an unstable loop does not lead towards stability. A slow loop with the same
+        # proportional gain is the remedy for an unstable surge, so the descent can begin there.
+        if margins(centre).min() <= 0:
+            slowed = tuple(np.clip(self._space.slowed(centre), lower, upper))
+            position = min(centre, slowed, key=lambda x: outcome(x).cost)
+
+        # A load case joins the descent once the rotor comes near its limit there.
+        def joining(position: Position) -> list[LoadCase]:
+            fastest = (case for case in critical(position) if case not in steering)
+            return [c for c in fastest if not responses[c](position)[1] < overspeed - _NEAR_LIMIT]
+
+        steering += joining(position)
+        position = cheapest(outcome, position, lower, upper)
+        while further := joining(position):
+            steering += further
+            position = cheapest(outcome, position, lower, upper)
+        best_cost = min(map(self._cost, self._trials), default=np.inf)
+        gain = best_cost - outcome(position).cost if self._trials else np.inf
+        print(
+            f"PROP {np.round(position, 2)} {outcome(position)} {gain} {len(steering)} {self._margins.cache_info().currsize}"
+        )
+        return position, critical(position), gain

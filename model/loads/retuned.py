@@ -1,0 +1,211 @@
+"""Estimates of a load and of the rotor speed in a solved load case, for other pitch gains.
+
+The operating point and the linearisation of drag and moorings are kept. The rotor is simulated with
+the new gains in a few records, and the change of its best linear approximation closes a loop of low
+rank about the solved response. Only differences between two such simulations are used, so that most
+of their sampling error cancels (control variates with common random numbers).
+
+Source: Pintelon and Schoukens (2012), chapter 3 (best linear approximation).
+
+Theory: docs/theory/operation.md#the-search-for-gains
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import NamedTuple
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.catalogue import STEEL_EXPONENT
+from model.frequencies import integration_weights
+from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
+from model.loads.synthesis import synthesised_del
+from model.system.closed_loop import FrozenFloater, simulate_pass
+from model.system.response import Response
+from model.turbine.control.closed_loop import (
+    RotorInWind,
+    identify,
+    linear_rotor,
+    residual_thrust,
+    rotor_statistics,
+)
+from model.turbine.control.controller import RotorController
+from model.turbine.control.records import RandomRecords
+from model.turbine.control.response import (
+    ROTOR_SIGNALS,
+    TO_PITCH_RATE,
+    TO_RELATIVE_WIND,
+    TO_SLIP,
+    TO_VELOCITY,
+    TO_WIND,
+    NacelleMotion,
+    RotorResponse,
+)
+from model.turbine.control.retuning import RetunableController
+
+_SPEED = ROTOR_SIGNALS.index("rotor_speed")
+# The inputs of `RotorResponse.at` in the order of the `SENSED` motions, followed by the wind.
+_INPUTS = [TO_RELATIVE_WIND, TO_VELOCITY, TO_PITCH_RATE, TO_SLIP, TO_WIND]
+
+
+class OutputLoop:
+    """The spectra of some outputs of a solved load case, as its rotor's gains change by ΔG.
+
+    The change adds the signals a = ΔG v, where v are the rotor's inputs. With the receptances R of
+    these inputs and of the outputs y, the new values are v + R_v a and y + R_y a. The outputs thus
+    become y + R_y (I − ΔG R_v)⁻¹ ΔG v, and their spectra follow from the cross spectra of y and v.
+    """
+
+    def __init__(
+        self, outputs: LinearOutputs, response: Response, sensed: NDArray, receptance: NDArray
+    ) -> None:
+        """Reduce a response to the `outputs` and the rotor's inputs.
+
+        `sensed` is `System.sensed`, and `receptance` is `FrozenFloater.receptance`.
+        """
+        excitation = response.excitation
+        motion = np.moveaxis(response.motion, -1, 0)  # (frequencies, dofs, inputs)
+        per_displacement, per_velocity = sensed
+        sensors = per_displacement + 1j * excitation.omega[:, None, None] * per_velocity
+
+        # The rows are the outputs, the sensed motions and the wind, which no motion changes.
+        wind = np.zeros_like(motion[:, :1])
+        wind[..., len(excitation.heading)] = 1.0
+        of_outputs = np.moveaxis(channel_transfer(outputs, response), -1, 0)
+        per_input = np.hstack([of_outputs, sensors @ motion, wind])
+        per_motion = np.hstack(
+            [channel_output_matrix(outputs, response), sensors, 0 * sensors[:, :1]]
+        )
+
+        input_psd = excitation.stacked(motion.shape[-1]).T[:, None]
+        self._cross_spectra = (per_input * input_psd) @ per_input.conj().mT
+        self._cross_spectra += per_motion @ response.incoherent @ per_motion.conj().mT
+        self._of_outputs, self._of_inputs = np.hsplit(per_motion @ receptance, [len(outputs.names)])
+
+    def spectra(self, change: NDArray) -> NDArray:
+        """Return the PSDs (outputs, frequencies) for a change (frequencies, signals, 5) of gains."""
+        change = change[..., _INPUTS]
+        added = np.linalg.solve(np.eye(len(ROTOR_SIGNALS)) - change @ self._of_inputs, change)
+        frequencies, outputs, _ = self._of_outputs.shape
+        unchanged = np.tile(np.eye(outputs), (frequencies, 1, 1))
+        combination = np.dstack([unchanged, self._of_outputs @ added])
+        return ((combination @ self._cross_spectra) * combination.conj()).sum(axis=-1).real.T
+
+
+class LoadAndSpeed(NamedTuple):
+    """The DEL of a load, and the expected maximum of the rotor speed [rad/s]."""
+
+    equivalent_range: float
+    maximum_speed: float
+
+
+class RetunedCase:
+    """A solved load case, in which other pitch gains can be tried within milliseconds."""
+
+    def __init__(
+        self,
+        *,
+        outputs: LinearOutputs,
+        response: Response,
+        sensed: NDArray,
+        load_psd: NDArray,
+        solved: LoadAndSpeed,
+        wind: RotorInWind,
+        rotor: RotorResponse,
+        records: RandomRecords | None,
+        duration: float,
+    ) -> None:
+        """Keep what the estimates need of a load case.
+
+        Parameters
+        ----------
+        outputs : LinearOutputs
+            The load, followed by the rotor speed.
+        response, rotor : Response, RotorResponse
+            The solution, and the linear rotor that it contains.
+        sensed : (2, 4, dofs) array
+            See `System.sensed`.
+        load_psd : (frequencies,) array
+            The whole PSD of the load, with the periodic loads of the rotor.
+        solved : LoadAndSpeed
+            The results of the analysis, which the estimates reproduce for the same gains.
+        wind : RotorInWind
+            The rotor with these gains.
+        records : RandomRecords or None
+            Those in which it is simulated. None stands for steady wind, where its tangent is used.
+        duration : float
+            Reference period of the maximum [s].
+        """
+        self._omega = response.excitation.omega
+        self._solved = solved
+        self._wind = wind
+        self._records = records
+        self._duration = duration
+        self._rotor = rotor
+        self._floater = FrozenFloater(response, rotor)
+        self._loop = OutputLoop(outputs, response, sensed, self._floater.receptance(rotor))
+
+        self._gains, self._maximum_speed = self._rotor_with(wind.rotor.controller)
+        linear_psd, self._speed_psd = self._loop.spectra(0 * self._gains)
+        self._periodic_psd = load_psd - linear_psd
+        self._equivalent_range = self._del(linear_psd)
+
+    def __call__(self, tuned: RotorController) -> LoadAndSpeed:
+        """Estimate the results with other gains; raise ValueError if the simulation diverges."""
+        gains, maximum_speed = self._rotor_with(tuned)
+        if not np.isfinite(gains).all():
+            raise ValueError("it diverges")
+        load_psd, speed_psd = self._loop.spectra(gains - self._gains)
+        factor = self._del(load_psd) / self._equivalent_range if self._equivalent_range else 1.0
+
+        rise = maximum_speed - self._maximum_speed
+        if (
+            self._records is None
+        ):  # the tangent's maximum exceeds its steady speed by a multiple of σ
+            variances = np.array([speed_psd, self._speed_psd]) @ integration_weights(self._omega)
+            std_ratio = np.sqrt(variances[0] / variances[1]) if variances[1] else 1.0
+            rise += (std_ratio - 1) * (self._solved.maximum_speed - self._maximum_speed)
+        return LoadAndSpeed(
+            factor * self._solved.equivalent_range, self._solved.maximum_speed + rise
+        )
+
+    def _del(self, linear_psd: NDArray) -> float:
+        psd = linear_psd + self._periodic_psd
+        return float(synthesised_del(psd[None], self._omega, STEEL_EXPONENT)[0])
+
+    def _rotor_with(self, tuned: RotorController) -> tuple[NDArray, float]:
+        """Return the gains of `RotorResponse.at`, and the highest simulated or the steady speed."""
+        wind = replace(self._wind, rotor=self._wind.rotor.with_pitch_gains(tuned))
+        nacelle = self._nacelle_with(tuned)
+        if (records := self._records) is None:
+            steady, rotor = linear_rotor(wind, self._omega)
+            return replace(rotor, nacelle=nacelle).at(self._omega), float(steady[_SPEED])
+
+        # The first pass has the motion with the solved gains, and the second that with the new.
+        first = simulate_pass(wind, self._floater.response, self._rotor, records, 0 * records.wind)
+        rotor = identify(first, nacelle)
+        moved = self._floater.with_rotor(rotor)
+        thrust = residual_thrust(first, rotor)
+        second = simulate_pass(wind, moved, rotor, records, thrust, first.probed)
+
+        signals = rotor_statistics(second)
+        above, _ = signals.deviations(self._duration, np.ones(len(ROTOR_SIGNALS)))
+        gains = identify(second, nacelle).at(self._omega)
+        return gains, float(signals.mean[_SPEED] + above[_SPEED])
+
+    def _nacelle_with(self, tuned: RotorController) -> NacelleMotion:
+        """Return the nacelle with the linear loop that holds above the simulated frequencies."""
+        nacelle, wind = self._rotor.nacelle, self._wind
+        if nacelle.controller is None:
+            return nacelle
+        _, pitch, _ = wind.rotor.approximate_state(np.array(wind.speed))
+        linearised = RetunableController(
+            controller=wind.rotor.controller,
+            omega=self._omega,
+            response=nacelle.controller(self._omega),
+            pitch=float(pitch),
+            wind=wind.speed,
+        )
+        return replace(nacelle, controller=lambda omega: linearised(tuned))
