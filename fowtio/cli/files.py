@@ -135,7 +135,7 @@ def init(
 
     From the members or the dimensions of a hull (--hull), the command determines ballast, mooring,
     hydrodynamic coefficients and cost, tunes the controller, and writes the study with an OpenFAST
-    deck. The tuning takes several minutes, and shows the time that is left.
+    deck. The tuning takes a minute or two.
     """
     from fowtio.design.floater.examples import start_study
     from fowtio.design.floater.from_hull import new_study

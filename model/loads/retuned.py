@@ -22,6 +22,8 @@ from model.catalogue import STEEL_EXPONENT
 from model.frequencies import integration_weights
 from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
 from model.loads.synthesis import synthesised_del
+from model.loads.speed_mixture import SpeedMixture
+from model.system.assemble import System
 from model.system.closed_loop import FrozenFloater, simulate_pass
 from model.system.response import Response
 from model.turbine.control.closed_loop import (
@@ -30,6 +32,7 @@ from model.turbine.control.closed_loop import (
     linear_rotor,
     residual_thrust,
     rotor_statistics,
+    sample_at_rest,
 )
 from model.turbine.control.controller import RotorController
 from model.turbine.control.records import RandomRecords
@@ -72,26 +75,32 @@ class OutputLoop:
 
         # The rows are the outputs, the sensed motions and the wind, which no motion changes.
         wind = np.zeros_like(motion[:, :1])
-        wind[..., len(excitation.heading)] = 1.0
+        headings = len(excitation.heading)  # the inputs are the waves, and then the wind
+        wind[..., headings] = 1.0
         of_outputs = np.moveaxis(channel_transfer(outputs, response), -1, 0)
         per_input = np.hstack([of_outputs, sensors @ motion, wind])
         per_motion = np.hstack(
             [channel_output_matrix(outputs, response), sensors, 0 * sensors[:, :1]]
         )
 
-        input_psd = excitation.stacked(motion.shape[-1]).T[:, None]
-        self._cross_spectra = (per_input * input_psd) @ per_input.conj().mT
-        self._cross_spectra += per_motion @ response.incoherent @ per_motion.conj().mT
+        weighted = per_input * excitation.stacked(motion.shape[-1]).T[:, None]
+        total = weighted @ per_input.conj().mT
+        total += per_motion @ response.incoherent @ per_motion.conj().mT
+        of_waves = weighted[..., :headings] @ per_input[..., :headings].conj().mT
+        self._cross_spectra = np.array([total, total - of_waves])
         self._of_outputs, self._of_inputs = np.hsplit(per_motion @ receptance, [len(outputs.names)])
 
     def spectra(self, change: NDArray) -> NDArray:
-        """Return the PSDs (outputs, frequencies) for a change (frequencies, signals, 5) of gains."""
+        """Return the PSDs for a change (frequencies, signals, 5) of `RotorResponse.at`.
+
+        The result (2, outputs, frequencies) has the whole PSDs, and their part without the waves.
+        """
         change = change[..., _INPUTS]
         added = np.linalg.solve(np.eye(len(ROTOR_SIGNALS)) - change @ self._of_inputs, change)
         frequencies, outputs, _ = self._of_outputs.shape
         unchanged = np.tile(np.eye(outputs), (frequencies, 1, 1))
         combination = np.dstack([unchanged, self._of_outputs @ added])
-        return ((combination @ self._cross_spectra) * combination.conj()).sum(axis=-1).real.T
+        return ((combination @ self._cross_spectra) * combination.conj()).sum(axis=-1).real.mT
 
 
 class LoadAndSpeed(NamedTuple):
@@ -99,6 +108,14 @@ class LoadAndSpeed(NamedTuple):
 
     equivalent_range: float
     maximum_speed: float
+
+
+class _SimulatedRotor(NamedTuple):
+    """What the estimates take from the rotor with one set of gains."""
+
+    gains: NDArray  # those of `RotorResponse.at`
+    speed_levels: NDArray  # rad/s, equally probable speeds with the hub at rest
+    maximum_speed: float  # rad/s; in steady wind it is the steady speed
 
 
 class RetunedCase:
@@ -109,7 +126,7 @@ class RetunedCase:
         *,
         outputs: LinearOutputs,
         response: Response,
-        sensed: NDArray,
+        system: System,
         load_psd: NDArray,
         solved: LoadAndSpeed,
         wind: RotorInWind,
@@ -125,8 +142,8 @@ class RetunedCase:
             The load, followed by the rotor speed.
         response, rotor : Response, RotorResponse
             The solution, and the linear rotor that it contains.
-        sensed : (2, 4, dofs) array
-            See `System.sensed`.
+        system : System
+            The floater with its linearised turbine.
         load_psd : (frequencies,) array
             The whole PSD of the load, with the periodic loads of the rotor.
         solved : LoadAndSpeed
@@ -145,55 +162,71 @@ class RetunedCase:
         self._duration = duration
         self._rotor = rotor
         self._floater = FrozenFloater(response, rotor)
-        self._loop = OutputLoop(outputs, response, sensed, self._floater.receptance(rotor))
+        self._loop = OutputLoop(outputs, response, system.sensed, self._floater.receptance(rotor))
+        self._turbine = system.linear_turbine
 
-        self._gains, self._maximum_speed = self._rotor_with(wind.rotor.controller)
-        linear_psd, self._speed_psd = self._loop.spectra(0 * self._gains)
+        self._given = self._rotor_with(wind.rotor.controller)
+        (linear_psd, self._speed_psd), (of_wind, _) = self._loop.spectra(0 * self._given.gains)
         self._periodic_psd = load_psd - linear_psd
-        self._equivalent_range = self._del(linear_psd)
+        self._equivalent_range = self._del(linear_psd, of_wind, self._given)
 
     def __call__(self, tuned: RotorController) -> LoadAndSpeed:
         """Estimate the results with other gains; raise ValueError if the simulation diverges."""
-        gains, maximum_speed = self._rotor_with(tuned)
-        if not np.isfinite(gains).all():
+        rotor, given, solved = self._rotor_with(tuned), self._given, self._solved
+        if not np.isfinite(rotor.gains).all():
             raise ValueError("it diverges")
-        load_psd, speed_psd = self._loop.spectra(gains - self._gains)
-        factor = self._del(load_psd) / self._equivalent_range if self._equivalent_range else 1.0
+        (load_psd, speed_psd), (of_wind, _) = self._loop.spectra(rotor.gains - given.gains)
+        equivalent_range = self._del(load_psd, of_wind, rotor)
+        factor = equivalent_range / self._equivalent_range if self._equivalent_range else 1.0
 
-        rise = maximum_speed - self._maximum_speed
-        if (
-            self._records is None
-        ):  # the tangent's maximum exceeds its steady speed by a multiple of σ
+        rise = rotor.maximum_speed - given.maximum_speed
+        # The tangent's maximum exceeds its steady speed by a multiple of σ.
+        if self._records is None:
             variances = np.array([speed_psd, self._speed_psd]) @ integration_weights(self._omega)
             std_ratio = np.sqrt(variances[0] / variances[1]) if variances[1] else 1.0
-            rise += (std_ratio - 1) * (self._solved.maximum_speed - self._maximum_speed)
-        return LoadAndSpeed(
-            factor * self._solved.equivalent_range, self._solved.maximum_speed + rise
-        )
+            rise += (std_ratio - 1) * (solved.maximum_speed - given.maximum_speed)
+        return LoadAndSpeed(factor * solved.equivalent_range, solved.maximum_speed + rise)
 
-    def _del(self, linear_psd: NDArray) -> float:
-        psd = linear_psd + self._periodic_psd
-        return float(synthesised_del(psd[None], self._omega, STEEL_EXPONENT)[0])
+    def _del(self, linear_psd: NDArray, of_wind: NDArray, rotor: _SimulatedRotor) -> float:
+        """Return the DEL of the load from its PSD, and from the part of that without the waves.
 
-    def _rotor_with(self, tuned: RotorController) -> tuple[NDArray, float]:
-        """Return the gains of `RotorResponse.at`, and the highest simulated or the steady speed."""
+        The more the rotor speed varies, the nearer the blade passing comes to a resonance of the
+        tower. This changes the mean PSD, and concentrates the damage in bursts.
+        """
+        omega, turbine = self._omega, self._turbine
+        factors = np.ones((1, len(omega)))
+        if self._records is not None:
+            levels = turbine.speed_levels + (rotor.speed_levels - self._given.speed_levels)
+            factors = turbine.wind_at_rotor_speeds(omega, levels)
+        mean = factors.mean(axis=0)
+        psd = (linear_psd + self._periodic_psd + (mean - 1) * of_wind)[None]
+        mixture = SpeedMixture(omega, psd, mean * of_wind[None], factors / mean)
+        bursts = mixture.damage_factor([STEEL_EXPONENT])
+        return (bursts * synthesised_del(psd, omega, STEEL_EXPONENT)).item()
+
+    def _rotor_with(self, tuned: RotorController) -> _SimulatedRotor:
+        """Simulate the rotor with some gains, or linearise it in steady wind."""
         wind = replace(self._wind, rotor=self._wind.rotor.with_pitch_gains(tuned))
         nacelle = self._nacelle_with(tuned)
         if (records := self._records) is None:
             steady, rotor = linear_rotor(wind, self._omega)
-            return replace(rotor, nacelle=nacelle).at(self._omega), float(steady[_SPEED])
+            gains = replace(rotor, nacelle=nacelle).at(self._omega)
+            return _SimulatedRotor(gains, steady[[_SPEED]], float(steady[_SPEED]))
 
-        # The first pass has the motion with the solved gains, and the second that with the new.
-        first = simulate_pass(wind, self._floater.response, self._rotor, records, 0 * records.wind)
-        rotor = identify(first, nacelle)
+        # The rotor with the hub at rest gives the motion, in which it is then simulated again.
+        at_rest = sample_at_rest(wind, records)
+        rotor = identify(at_rest, nacelle)
         moved = self._floater.with_rotor(rotor)
-        thrust = residual_thrust(first, rotor)
-        second = simulate_pass(wind, moved, rotor, records, thrust, first.probed)
+        thrust = residual_thrust(at_rest, rotor)
+        moving = simulate_pass(wind, moved, rotor, records, thrust, at_rest.probed)
 
-        signals = rotor_statistics(second)
+        signals = rotor_statistics(moving)
         above, _ = signals.deviations(self._duration, np.ones(len(ROTOR_SIGNALS)))
-        gains = identify(second, nacelle).at(self._omega)
-        return gains, float(signals.mean[_SPEED] + above[_SPEED])
+        return _SimulatedRotor(
+            gains=identify(moving, nacelle).at(self._omega),
+            speed_levels=at_rest.means[:, _SPEED].mean() + at_rest.speed_levels(),
+            maximum_speed=float(signals.mean[_SPEED] + above[_SPEED]),
+        )
 
     def _nacelle_with(self, tuned: RotorController) -> NacelleMotion:
         """Return the nacelle with the linear loop that holds above the simulated frequencies."""

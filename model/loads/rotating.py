@@ -68,7 +68,8 @@ def rotating_loads(
     fixed_orders, _ = turbine.periodic
     orders = np.arange(1, fixed_orders[-1] + 2)  # a blade feels one more than the fixed frame
     # As the rotor speed varies, each harmonic has a probability (orders, frequencies) on the grid.
-    speeds = np.abs(speed + np.array(turbine.speed_levels))
+    levels = np.array(turbine.speed_levels)
+    speeds = np.abs(speed + levels)
     std = orders * SWEPT * speeds.std()
     weights = np.mean([_line_weights(omega, orders * level, std) for level in speeds], axis=0)
 
@@ -93,7 +94,7 @@ def rotating_loads(
         spectra=np.maximum(spectra, 0.0),
         periodic=Harmonics(fundamental=speed, orders=orders, amplitude=amplitude),
         lines=(variance @ (weights / integration_weights(omega))).mT,
-        speed_factors=turbine.wind_at_rotor_speeds(omega) if is_modulated else None,
+        speed_factors=turbine.wind_at_rotor_speeds(omega, levels) if is_modulated else None,
     )
 
 

@@ -16,6 +16,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
+from fowtio.design.tuning.descent import Position
 from fowtio.design.tuning.evaluator import Evaluator
 from fowtio.design.tuning.trial import Trial
 from model.loads.retuned import LoadAndSpeed, RetunedCase
@@ -25,8 +26,6 @@ from model.turbine.control.controller import RotorController
 from model.turbine.control.response import ROTOR_SIGNALS
 from model.turbine.control.retuning import RetunableController
 
-Position = tuple[float, ...]
-"""The variables of the search."""
 Estimate = Callable[[Position], np.ndarray]
 
 _REACH = 1.5  # distance between positions over which the error of an estimate stays similar
@@ -48,7 +47,7 @@ def retuned_case(result: LoadCaseResult) -> RetunedCase:
     return RetunedCase(
         outputs=point.outputs.select([moment, "RotSpeed"]),
         response=result.response,
-        sensed=point.system.sensed,
+        system=point.system,
         load_psd=result.spectra[:, point.outputs.names.index(moment)],
         solved=_load_and_speed(result.statistics, moment),
         wind=wind,
@@ -119,7 +118,9 @@ class Estimates:
         return list(self._in_case)
 
     def observe(self, result: LoadCaseResult) -> None:
-        """Base the estimates of a load case on its latest result."""
+        """Base the estimates of a load case on its first result."""
+        if result.case in self._in_case:
+            return
         with suppress(ValueError):  # the few records of the estimate can diverge
             self._in_case[result.case] = self._estimate(retuned_case(result))
 

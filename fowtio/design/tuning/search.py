@@ -1,23 +1,19 @@
 """The search for gains: cheap estimates propose a controller, and a full analysis judges it.
 
-Source: Alexandrov et al. (1998), for the trust region about corrected estimates.
-
 Theory: docs/theory/operation.md#the-search-for-gains
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import cache
-from typing import NamedTuple
 
 import numpy as np
-import scipy
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.design.tuning.estimates import Estimates, Position, corrected
+from fowtio.design.tuning.descent import Outcome, Position, cheapest
+from fowtio.design.tuning.estimates import Estimates, corrected
 from fowtio.design.tuning.evaluator import Evaluator, with_responses
 from fowtio.design.tuning.trial import Targets, Trial, Tuning
 from fowtio.errors import ModelError
@@ -29,15 +25,8 @@ _TRIALS = 8
 _FARTHEST = 1.0  # of each variable from the first guess
 _LEAST_DECAY = 1.1  # ζ ω over that of the rotor alone; below 1, PC_GS_KP changes its sign
 _RESERVE = np.array([0.005, 0.001])  # of margin and overspeed: the search ends near its limits
-# The cost is the DEL in per cent, plus these weights times the shortfalls of margin and overspeed.
-_PENALTY = np.array([3000.0, 1000.0])
-_LEAST_GAIN = 0.05  # of the cost, for which another trial is made
-_NEAR_LIMIT = (
-    0.015  # of the overspeed; a load case that is slower by more does not steer the search
-)
-_DIFFERENCE = 0.04  # step of the slopes; it spans the small kinks that switches and maxima cause
-_ITERATIONS = 6
-_SLACK_UNIT = 0.01  # of the shortfalls, in which they vary about as much as the other variables
+_LEAST_GAIN = 0.05  # of the `Outcome.cost`, for which another trial is made
+_NEAR_LIMIT = 0.015  # of the overspeed; about the largest error of its estimate
 
 
 class SearchSpace:
@@ -87,84 +76,6 @@ class SearchSpace:
         return (self.lower[0], *position[1:])
 
 
-class Outcome(NamedTuple):
-    """The logarithm of the DEL, and by how much each margin and each overspeed misses its limit."""
-
-    log_del: float
-    low_margins: np.ndarray
-    overspeeds: np.ndarray
-
-    @property
-    def shortfalls(self) -> np.ndarray:
-        """The largest shortfalls (2,) of margin and overspeed; zero if the limit is met."""
-        return np.array([self.low_margins.max(initial=0.0), self.overspeeds.max(initial=0.0)])
-
-    @property
-    def cost(self) -> float:
-        """One number that ranks outcomes nearly as `Tuning.rank` does; infinite if undefined."""
-        cost = 100 * self.log_del + _PENALTY @ self.shortfalls
-        return float(cost) if np.isfinite(cost) else np.inf
-
-
-def cheapest(
-    outcome: Callable[[Position], Outcome], start: Position, lower: np.ndarray, upper: np.ndarray
-) -> Position:
-    """Return the position of the least cost that a descent from `start` finds within bounds.
-
-    The two shortfalls are further variables, so that the problem is smooth and has a solution even
-    if no position meets the limits.
-
-    Source: Nocedal and Wright (2006), section 18.3 (SQP in elastic mode).
-    """
-    first = outcome(start)
-    if np.isinf(first.cost):
-        return start
-    size = len(start)
-    counts = len(first.low_margins), len(first.overspeeds)
-    # The cost, and the constraints that must not be negative, per unit of the two shortfalls
-    per_shortfall = np.vstack([_PENALTY * _SLACK_UNIT, np.repeat(np.eye(2), counts, axis=0)])
-    costs = {}
-
-    @cache
-    def at(position: Position) -> np.ndarray:
-        """Return the cost and the constraints for shortfalls of zero."""
-        found = outcome(position)
-        costs[position] = found.cost
-        if np.isinf(found.cost):  # a diverging rotor counts as worse than the start in all respects
-            return at(start) + np.append(100.0, np.full(sum(counts), -1 / _SLACK_UNIT))
-        misses = np.append(found.low_margins, found.overspeeds)
-        return np.append(100 * (found.log_del - first.log_del), -misses / _SLACK_UNIT)
-
-    def values(variables: np.ndarray) -> np.ndarray:
-        position = np.clip(variables[:size], lower, upper)
-        return at(tuple(position)) + per_shortfall @ variables[size:]
-
-    def slopes(variables: np.ndarray) -> np.ndarray:
-        position = np.clip(variables[:size], lower, upper)
-        columns = np.zeros((len(per_shortfall), size))
-        for k in np.flatnonzero(lower < upper):
-            room = np.array([upper[k], lower[k]]) - position[k]
-            step = np.clip(max(room, key=abs), -_DIFFERENCE, _DIFFERENCE)
-            moved = position + step * np.eye(size)[k]
-            columns[:, k] = (at(tuple(moved)) - at(tuple(position))) / step
-        return np.hstack([columns, per_shortfall])
-
-    scipy.optimize.minimize(
-        lambda x: values(x)[0],
-        np.append(start, first.shortfalls / _SLACK_UNIT),
-        jac=lambda x: slopes(x)[0].copy(),
-        method="SLSQP",
-        bounds=[*zip(lower, upper, strict=True), (0, None), (0, None)],
-        constraints={
-            "type": "ineq",
-            "fun": lambda x: values(x)[1:],
-            "jac": lambda x: slopes(x)[1:],
-        },
-        options={"maxiter": _ITERATIONS, "ftol": _LEAST_GAIN / 5},
-    )
-    return min(costs, key=lambda position: costs[position])
-
-
 class GainSearch:
     """The search for the least DEL with a required `margin`, and a limit of the `overspeed`.
 
@@ -179,6 +90,7 @@ class GainSearch:
         self._space = SearchSpace(evaluator)
         self._estimates = Estimates(evaluator, self._controller)
         self._trials: dict[Position, Trial] = {}
+        self._steering = list(evaluator.cases)  # the load cases that a descent looks at
         before = evaluator.trial(None, checked, self._estimates.observe)
         self._margins = self._estimates.margins(before)
         self._tuning = Tuning(
@@ -235,7 +147,9 @@ class GainSearch:
     def _cost(self, position: Position) -> float:
         """Return the cost of a trial by its full analysis."""
         trial = self._trials[position]
-        low_margin, overspeed = self._tuning.shortfalls(trial)[:, None]
+        shortfalls = self._tuning.shortfalls(trial)
+        # A missed limit also costs its reserve, so that even the least miss leads to another trial.
+        low_margin, overspeed = (shortfalls + _RESERVE * (shortfalls > 0))[:, None]
         return Outcome(np.log(trial.fatigue), low_margin, overspeed).cost
 
     def _check_leader(self) -> bool:
@@ -265,7 +179,7 @@ class GainSearch:
         known = {x: np.array([m.modulus[0] for m in t.margins]) for x, t in self._trials.items()}
         margins = corrected(self._margins, known)
         margin, overspeed = self._tuning.margin + _RESERVE[0], self._tuning.overspeed - _RESERVE[1]
-        steering = list(fatigue_cases)
+        steering = self._steering
 
         def outcome(position: Position) -> Outcome:
             log_dels, overspeeds = np.transpose([responses[case](position) for case in steering])
@@ -273,11 +187,9 @@ class GainSearch:
             log_del = np.log(damage) / STEEL_EXPONENT
             return Outcome(log_del, margin - margins(position), overspeeds - overspeed)
 
-        def critical(position: Position) -> list[LoadCase]:
-            speeds = {
-                case: np.nan_to_num(at(position)[1], nan=np.inf) for case, at in responses.items()
-            }
-            return [case for case in speeds if speeds[case] >= max(speeds.values()) - _NEAR_LIMIT]
+        def fastest(position: Position) -> tuple[LoadCase, float]:
+            speeds = {c: np.nan_to_num(at(position)[1], nan=np.inf) for c, at in responses.items()}
+            return max(speeds.items(), key=lambda item: item[1])
 
         lower = np.maximum(self._space.lower, np.subtract(centre, radius))
         upper = np.minimum(self._space.upper, np.add(centre, radius))
@@ -288,19 +200,15 @@ class GainSearch:
             slowed = tuple(np.clip(self._space.slowed(centre), lower, upper))
             position = min(centre, slowed, key=lambda x: outcome(x).cost)
 
-        # A load case joins the descent once the rotor comes near its limit there.
-        def joining(position: Position) -> list[LoadCase]:
-            fastest = (case for case in critical(position) if case not in steering)
-            return [c for c in fastest if not responses[c](position)[1] < overspeed - _NEAR_LIMIT]
-
-        steering += joining(position)
-        position = cheapest(outcome, position, lower, upper)
-        while further := joining(position):
-            steering += further
+        # A further load case joins the descent once it exceeds the limit more than the others.
+        while True:
             position = cheapest(outcome, position, lower, upper)
+            case, speed = fastest(position)
+            if case in steering or speed <= overspeed:
+                break
+            steering.append(case)
         best_cost = min(map(self._cost, self._trials), default=np.inf)
         gain = best_cost - outcome(position).cost if self._trials else np.inf
-        print(
-            f"PROP {np.round(position, 2)} {outcome(position)} {gain} {len(steering)} {self._margins.cache_info().currsize}"
-        )
-        return position, critical(position), gain
+        print(f"PROP {np.round(position, 2)} {np.exp(outcome(position).log_del)/1e6:.3f} {outcome(position).low_margins.max():.4f} {outcome(position).overspeeds.max():.4f} gain {gain:.3f} {len(steering)} {self._margins.cache_info().currsize}",flush=True)
+        unknown = [other for other in self._tuning.before.responses if other not in responses]
+        return position, [case, *unknown] if speed > overspeed - _NEAR_LIMIT else unknown, gain

@@ -725,10 +725,9 @@ class AeroelasticTurbine(LinearTurbine):
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
         return spectra, self.lagged_wind_loads(omega, blades, sums, tower, effective)
 
-    @cached_by_grid
-    def wind_at_rotor_speeds(self, omega: NDArray) -> NDArray:
+    def wind_at_rotor_speeds(self, omega: NDArray, levels: NDArray) -> NDArray:
         """See `TurbulentLoads.at_rotor_speeds`."""
-        return self._turbulent.at_rotor_speeds(omega)
+        return self._turbulent.at_rotor_speeds(omega, levels)
 
     @cached_by_grid
     def gust_cumulants(self, omega: NDArray) -> dict[str, NDArray]:

@@ -34,7 +34,7 @@ from model.environment.wind import (
     wind_spectrum,
 )
 from model.environment.wind_grid import WindGrid
-from model.frequencies import band_edges, midpoints
+from model.frequencies import band_edges, cached_by_grid, midpoints
 from model.interpolation import interpolate
 from model.reuse import cached_property
 from model.turbine.aeroelastic.aerodynamics import VELOCITY, AerodynamicLoads
@@ -233,22 +233,31 @@ class TurbulentLoads:
             spectra[:, side] += np.tensordot(shares.T, densities, 1).swapaxes(0, 1)
         return spectra
 
-    def at_rotor_speeds(self, omega: NDArray) -> NDArray:
-        """Return factors (speeds, frequencies) on the wind spectra at equally probable speeds.
+    def at_rotor_speeds(self, omega: NDArray, levels: NDArray) -> NDArray:
+        """Return factors (levels, frequencies) on the wind spectra at other rotor speeds.
 
         Slow changes of the rotor speed shift the harmonics of the loads, and so modulate the
-        response. A factor is the spectrum at one speed over the mean of the spectra at all speeds.
-        Frequencies and loads both grow in proportion to the speed, so at r times the mean speed
-        the spectrum is r S(ω / r). The spectrum S of the first wind input represents all inputs.
+        response. A factor is the spectrum at a deviation from the mean speed by one of the `levels`
+        [rad/s], over the mean of the spectra at the `speed_levels`. Frequencies and loads both grow
+        in proportion to the speed, so at r times the mean speed the spectrum is r S(ω / r).
         """
+
+        def spectra(deviations: NDArray) -> NDArray:
+            ratio = (1 + deviations[:, None] / self.speed).clip(min=0.05)  # a rotor can stop
+            return np.interp(omega / ratio, omega, self._at_mean_speed(omega)) * ratio
+
+        factors = spectra(levels) / spectra(self.speed_levels).mean(axis=0)
+        # Below 1P the result is 1: the closed-loop simulation already covers that slow wind.
+        return np.where(omega > self.speed, factors, 1.0)
+
+    @cached_by_grid
+    def _at_mean_speed(self, omega: NDArray) -> NDArray:
+        """Return the spectrum S of the first wind input, which represents all inputs."""
         steady = copy(self)
         steady.speed_levels = np.zeros(1)  # only the fast changes of speed widen its harmonics
         # The first row of the `basis` combines the principal loads into the first wind input.
-        first_spectrum = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
-        ratio = (1 + self.speed_levels[:, None] / self.speed).clip(min=0.05)  # a rotor can stop
-        spectra = np.interp(omega / ratio, omega, np.maximum(first_spectrum, 1e-300)) * ratio
-        # Below 1P the result is 1: the closed-loop simulation already covers that slow wind.
-        return np.where(omega > self.speed, spectra / spectra.mean(axis=0), 1.0)
+        spectrum = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
+        return np.maximum(spectrum, 1e-300)
 
     def _densities(self, offset: NDArray) -> NDArray:
         """Return the wind spectra (components, rates, frequencies) at offsets from a harmonic.

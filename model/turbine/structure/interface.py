@@ -157,9 +157,9 @@ class LinearTurbine(ABC):
         """Return the lag loads (frequencies, dofs + channels, 4) per unit wind input."""
         return np.zeros((len(omega), *self.wind_loads.shape), complex)
 
-    def wind_at_rotor_speeds(self, omega: NDArray) -> NDArray:
-        """Return factors (speeds, frequencies) on wind spectra at equally probable rotor speeds."""
-        return np.ones((1, len(omega)))
+    def wind_at_rotor_speeds(self, omega: NDArray, levels: NDArray) -> NDArray:
+        """Return factors (levels, frequencies) on wind spectra at deviations of the rotor speed."""
+        return np.ones((len(levels), len(omega)))
 
     @property
     def pitch_derivative(self) -> NDArray:

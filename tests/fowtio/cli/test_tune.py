@@ -2,12 +2,10 @@
 
 import json
 import shutil
-from unittest.mock import patch
 
 import pytest
 
 import fowtio
-from fowtio.design.tuning.tune import _TRIALS
 
 pytestmark = pytest.mark.extended
 ONE_CASE = "--case", "op18", "--wind-speeds", "13,18"
@@ -35,12 +33,10 @@ def test_the_written_controller_has_the_reported_margin_and_loads(cli, study, tm
     assert not (tmp_path / "again" / "DISCON.IN").exists()
 
 
-@pytest.mark.ci_cases("short")
-@pytest.mark.parametrize("trials", [9, _TRIALS], ids=["short", "default"])
-def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path, trials):
+@pytest.mark.slow
+def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     limits = "--margin", 0.3, "--overspeed", 1.19
-    with patch("fowtio.design.tuning.tune._TRIALS", trials):
-        data = json.loads(cli("tune", study, *ONE_CASE, *limits, "--json", "-o", tmp_path).out)
+    data = json.loads(cli("tune", study, *ONE_CASE, *limits, "--json", "-o", tmp_path).out)
     assert data["before"]["overspeed"] > 1.19 >= data["after"]["overspeed"]
     assert data["after"]["modulus_margin"] >= 0.3
     assert data["after"]["tower_base_del"] < 0.95 * data["before"]["tower_base_del"]
@@ -51,7 +47,7 @@ def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path, trial
 
 @pytest.mark.slow
 def test_an_impossible_limit_is_named(cli, study, tmp_path, monkeypatch):
-    monkeypatch.setattr("fowtio.design.tuning.tune._TRIALS", 6)
+    monkeypatch.setattr("fowtio.design.tuning.search._TRIALS", 2)
     result = cli("tune", study, *ONE_CASE, "--overspeed", 1.01, "--no-figures", "-o", tmp_path)
     assert result.code == 3
     assert "Allow more with --overspeed" in " ".join(result.out.replace("│", "").split())

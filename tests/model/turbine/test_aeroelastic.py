@@ -175,7 +175,7 @@ def test_matrices_alone_have_no_lag_and_do_not_depend_on_the_turbulence(model):
     matrices, omega = MatrixTurbine(turbine.matrices, model.structure), np.array([0.5, 2.0])
     np.testing.assert_array_equal(matrices.lag(omega), [0 * matrices.loads.mass] * 2)
     np.testing.assert_array_equal(matrices.wind_lag(omega), [0 * matrices.wind_loads] * 2)
-    assert matrices.wind_at_rotor_speeds(omega).tolist() == [[1, 1]]
+    assert matrices.wind_at_rotor_speeds(omega, np.zeros(1)).tolist() == [[1, 1]]
     assert not matrices.gust_cumulants(omega)
     assert matrices.in_turbulence(None, None) is matrices
 
