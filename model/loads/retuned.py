@@ -22,6 +22,7 @@ from model.catalogue import STEEL_EXPONENT
 from model.frequencies import integration_weights
 from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
 from model.loads.synthesis import synthesised_del
+from model.loads.periodic import Harmonics
 from model.loads.speed_mixture import SpeedMixture
 from model.system.assemble import System
 from model.system.closed_loop import FrozenFloater, simulate_pass
@@ -127,7 +128,7 @@ class RetunedCase:
         outputs: LinearOutputs,
         response: Response,
         system: System,
-        load_psd: NDArray,
+        periodic: Harmonics | None,
         solved: LoadAndSpeed,
         wind: RotorInWind,
         rotor: RotorResponse,
@@ -144,8 +145,8 @@ class RetunedCase:
             The solution, and the linear rotor that it contains.
         system : System
             The floater with its linearised turbine.
-        load_psd : (frequencies,) array
-            The whole PSD of the load, with the periodic loads of the rotor.
+        periodic : Harmonics or None
+            The periodic part of the load.
         solved : LoadAndSpeed
             The results of the analysis, which the estimates reproduce for the same gains.
         wind : RotorInWind
@@ -156,6 +157,7 @@ class RetunedCase:
             Reference period of the maximum [s].
         """
         self._omega = response.excitation.omega
+        self._periodic = periodic
         self._solved = solved
         self._wind = wind
         self._records = records
@@ -167,7 +169,6 @@ class RetunedCase:
 
         self._given = self._rotor_with(wind.rotor.controller)
         (linear_psd, self._speed_psd), (of_wind, _) = self._loop.spectra(0 * self._given.gains)
-        self._periodic_psd = load_psd - linear_psd
         self._equivalent_range = self._del(linear_psd, of_wind, self._given)
 
     def __call__(self, tuned: RotorController) -> LoadAndSpeed:
@@ -199,10 +200,10 @@ class RetunedCase:
             levels = turbine.speed_levels + (rotor.speed_levels - self._given.speed_levels)
             factors = turbine.wind_at_rotor_speeds(omega, levels)
         mean = factors.mean(axis=0)
-        psd = (linear_psd + self._periodic_psd + (mean - 1) * of_wind)[None]
+        psd = (linear_psd + (mean - 1) * of_wind)[None]
         mixture = SpeedMixture(omega, psd, mean * of_wind[None], factors / mean)
         bursts = mixture.damage_factor([STEEL_EXPONENT])
-        return (bursts * synthesised_del(psd, omega, STEEL_EXPONENT)).item()
+        return (bursts * synthesised_del(psd, omega, STEEL_EXPONENT, self._periodic)).item()
 
     def _rotor_with(self, tuned: RotorController) -> _SimulatedRotor:
         """Simulate the rotor with some gains, or linearise it in steady wind."""

@@ -44,11 +44,14 @@ def retuned_case(result: LoadCaseResult) -> RetunedCase:
     if point.controlled.wind_std:
         excitation = result.response.excitation
         records = wind.records(excitation, FEWEST_RECORDS, settings.seed).first_group()
+    periodic = None
+    if (rotating := point.rotating(result.response)) and rotating.periodic:
+        periodic = rotating.periodic.combined(np.array([point.outputs.names]) == moment)
     return RetunedCase(
         outputs=point.outputs.select([moment, "RotSpeed"]),
         response=result.response,
         system=point.system,
-        load_psd=result.spectra[:, point.outputs.names.index(moment)],
+        periodic=periodic,
         solved=_load_and_speed(result.statistics, moment),
         wind=wind,
         rotor=rotor,
