@@ -21,9 +21,9 @@ from numpy.typing import NDArray
 from model.catalogue import STEEL_EXPONENT
 from model.frequencies import integration_weights
 from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
-from model.loads.synthesis import synthesised_del
 from model.loads.periodic import Harmonics
 from model.loads.speed_mixture import SpeedMixture
+from model.loads.synthesis import synthesised_del
 from model.system.assemble import System
 from model.system.closed_loop import FrozenFloater, simulate_pass
 from model.system.response import Response

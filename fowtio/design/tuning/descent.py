@@ -81,7 +81,7 @@ def cheapest(
 def _slopes(
     outcome: Callable[[Position], Outcome], position: Position, lower: np.ndarray, upper: np.ndarray
 ) -> np.ndarray:
-    """Return the derivatives (terms, variables) of the `Outcome.terms`, by one-sided differences."""
+    """Return the slopes (terms, variables) of the `Outcome.terms`, by one-sided differences."""
     terms = outcome(position).terms
     slopes = np.zeros((len(terms), len(position)))
     for k in np.flatnonzero(lower < upper):
@@ -130,7 +130,7 @@ class _LocalModel(NamedTuple):
         """Return the best step from some `terms` within `limits` (2, variables), and its cost.
 
         The penalties of margin and overspeed are two further variables, which bound those of their
-        kind from above. The problem is then smooth, and has a solution even if no step meets a limit.
+        kind from above. The problem is then smooth, and can be solved even if a limit is missed.
         """
         counts = len(self.outcome.low_margins), len(self.outcome.overspeeds)
         of_kind = np.repeat(np.eye(2), counts, axis=0)  # (limits, 2)
@@ -139,7 +139,7 @@ class _LocalModel(NamedTuple):
         constraints = np.hstack([-self.slopes[1:], of_kind])
         first_penalties = (of_kind * terms[1:, None]).max(axis=0, initial=0.0)
 
-        # Dividing by the scale, and so measuring the penalties in it, keeps the problem well scaled.
+        # SLSQP needs values of order 1, so cost and penalties are divided by the steepest slope.
         scale = max(np.abs(self.slopes).max(), 1.0)
         units = np.append(np.ones(len(self.position)), [scale, scale])
         gradient, hessian = gradient * units / scale, hessian / scale

@@ -169,8 +169,8 @@ class GainSearch:
     def _proposal(self, centre: Position, radius: float) -> tuple[Position, list[LoadCase], float]:
         """Return the best position by the estimates, within a `radius` about a `centre`.
 
-        It comes with the load cases in which the overspeed can decide there, and with the expected
-        fall of the cost below that of the best trial.
+        It comes with the load cases in which the overspeed may exceed its limit there, and with the
+        expected fall of the cost below that of the best trial.
         """
         estimates, fatigue_cases = self._estimates, self._evaluator.cases
         if not set(fatigue_cases) <= set(estimates.cases):  # the given controller has no solution
@@ -209,6 +209,5 @@ class GainSearch:
             steering.append(case)
         best_cost = min(map(self._cost, self._trials), default=np.inf)
         gain = best_cost - outcome(position).cost if self._trials else np.inf
-        print(f"PROP {np.round(position, 2)} {np.exp(outcome(position).log_del)/1e6:.3f} {outcome(position).low_margins.max():.4f} {outcome(position).overspeeds.max():.4f} gain {gain:.3f} {len(steering)} {self._margins.cache_info().currsize}",flush=True)
         unknown = [other for other in self._tuning.before.responses if other not in responses]
         return position, [case, *unknown] if speed > overspeed - _NEAR_LIMIT else unknown, gain

@@ -33,7 +33,6 @@ def test_the_written_controller_has_the_reported_margin_and_loads(cli, study, tm
     assert not (tmp_path / "again" / "DISCON.IN").exists()
 
 
-@pytest.mark.slow
 def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     limits = "--margin", 0.3, "--overspeed", 1.19
     data = json.loads(cli("tune", study, *ONE_CASE, *limits, "--json", "-o", tmp_path).out)
