@@ -10,10 +10,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 import numpy as np
+import scipy
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.design.tuning.descent import Outcome, Position, cheapest
-from fowtio.design.tuning.estimates import Estimates, corrected
+from fowtio.design.tuning.estimates import Estimate, Estimates, corrected
 from fowtio.design.tuning.evaluator import Evaluator, with_responses
 from fowtio.design.tuning.trial import Targets, Trial, Tuning
 from fowtio.errors import ModelError
@@ -22,6 +23,7 @@ from model.catalogue import STEEL_EXPONENT
 from model.turbine.control.controller import RotorController
 
 _TRIALS = 8
+_SCATTERED = 100  # positions at which a missed margin is sought; as many then refine the best
 _FARTHEST = 1.0  # of each variable from the first guess
 _LEAST_DECAY = 1.1  # ζ ω over that of the rotor alone; below 1, PC_GS_KP changes its sign
 _RESERVE = np.array([0.005, 0.001])  # of margin and overspeed: the search ends near its limits
@@ -72,8 +74,38 @@ class SearchSpace:
         return tuple(np.clip(position, self.lower, self.upper))
 
     def slowed(self, position: Position) -> Position:
-        """Return the position with the slowest integrator and the same proportional gain."""
+        """Return the position with the slowest integrator, which can cure an unstable surge."""
         return (self.lower[0], *position[1:])
+
+    @property
+    def scattered(self) -> np.ndarray:
+        """Positions (count, variables) that are spread evenly within the bounds."""
+        unit = scipy.stats.qmc.Halton(len(self.lower), scramble=False).random(_SCATTERED)
+        return self.lower + unit * (self.upper - self.lower)
+
+
+def _safest(
+    margins: Estimate, starts: np.ndarray, lower: np.ndarray, upper: np.ndarray
+) -> Position:
+    """Return the position with the largest least margin, sought from the best of some `starts`.
+
+    The margin of an unstable loop has ridges, and its slopes need not lead towards stability.
+    """
+
+    def shortfall(position: np.ndarray) -> float:
+        return -margins(tuple(position)).min()
+
+    start = min(starts, key=shortfall)
+    inwards = np.copysign((upper - lower) / 8, (lower + upper) / 2 - start)
+    simplex = np.vstack([start, start + np.diag(inwards)])
+    best = scipy.optimize.minimize(
+        shortfall,
+        start,
+        method="Nelder-Mead",
+        bounds=scipy.optimize.Bounds(lower, upper),
+        options={"initial_simplex": simplex, "maxfev": _SCATTERED},
+    )
+    return tuple(best.x)
 
 
 class GainSearch:
@@ -143,6 +175,8 @@ class GainSearch:
             trial = self._evaluator.trial(targets, critical, self._estimates.observe)
             if np.isfinite(trial.overspeed):
                 self._trials[position] = trial
+                if trial.margin < self._tuning.margin:  # then the drag of similar gains matters
+                    self._margins = self._estimates.margins(trial)
 
     def _cost(self, position: Position) -> float:
         """Return the cost of a trial by its full analysis."""
@@ -193,20 +227,27 @@ class GainSearch:
 
         lower = np.maximum(self._space.lower, np.subtract(centre, radius))
         upper = np.minimum(self._space.upper, np.add(centre, radius))
-        position = centre
-        # The margin of an unstable loop does not lead towards stability. A slow loop with the same
-        # proportional gain is the remedy for an unstable surge, so the descent can begin there.
-        if margins(centre).min() <= 0:
-            slowed = tuple(np.clip(self._space.slowed(centre), lower, upper))
-            position = min(centre, slowed, key=lambda x: outcome(x).cost)
 
-        # A further load case joins the descent once it exceeds the limit more than the others.
-        while True:
-            position = cheapest(outcome, position, lower, upper)
-            case, speed = fastest(position)
-            if case in steering or speed <= overspeed:
-                break
-            steering.append(case)
+        def descent(position: Position) -> Position:
+            """Descend; a further load case joins once it exceeds the limit more than the others."""
+            while True:
+                position = cheapest(outcome, position, lower, upper)
+                case, speed = fastest(position)
+                if case in steering or speed <= overspeed:
+                    return position
+                steering.append(case)
+
+        position = descent(centre)
+        if margins(position).min() < self._tuning.margin:
+            starts = [position, self._space.slowed(centre), *self._space.scattered]
+            safest = _safest(margins, np.clip(starts, lower, upper), lower, upper)
+            reached = margins(safest).min()
+            if reached < self._tuning.margin:  # the margin then ranks before all else
+                best = max((trial.margin for trial in self._trials.values()), default=-np.inf)
+                return safest, [], np.inf if reached > best + _RESERVE[0] else 0.0
+            position = descent(safest)
+
+        case, speed = fastest(position)
         best_cost = min(map(self._cost, self._trials), default=np.inf)
         gain = best_cost - outcome(position).cost if self._trials else np.inf
         unknown = [other for other in self._tuning.before.responses if other not in responses]
