@@ -1,9 +1,9 @@
 """The descent to the least cost, for estimates that are slightly rough and may miss their limits.
 
 It is sequential quadratic programming with a trust region, in which a missed limit is a penalty.
-SciPy's methods take twice as many estimates, because their line searches stall on the roughness.
+SciPy's SLSQP alone takes more estimates, because its line searches stall on the roughness.
 
-Source: Nocedal and Wright (2006), section 18.5 (Sℓ1QP).
+Source: Nocedal and Wright, Numerical Optimization, Springer, 2006, chapter 18 (Sℓ1QP).
 
 Theory: docs/theory/operation.md#the-search-for-gains
 """

@@ -87,7 +87,7 @@ def corrected(estimate: Estimate, known: Mapping[Position, np.ndarray]) -> Estim
 
     The result is exact at the last of them.
 
-    Source: Kennedy and O'Hagan (2000), with a scale factor of 1.
+    Source: Kennedy and O'Hagan, Biometrika 87, 2000, 1-13, with a scale factor of 1.
     """
     errors = {position: value - estimate(position) for position, value in known.items()}
     errors = {position: error for position, error in errors.items() if np.isfinite(error).all()}
