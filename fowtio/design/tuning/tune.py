@@ -13,7 +13,6 @@ from fowtio.design.tuning.evaluator import Evaluator, generic_tuning
 from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
 from fowtio.design.tuning.search import GainSearch
 from fowtio.design.tuning.trial import Targets, Tuning
-from fowtio.design.tuning.trial import Trial as Trial  # the manual of 1.0.0 shows it here
 from fowtio.errors import ModelError, require_type
 from fowtio.progress import Progress, entry_point
 from model.turbine.control.tuning import GenericTuning
