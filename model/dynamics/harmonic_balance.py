@@ -10,10 +10,11 @@ Theory: docs/theory/methods.md#harmonic-balance
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
-from typing import Any, Protocol
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -41,6 +42,7 @@ _HISTORY_BYTES = 2**24  # of those iterations, that are used at a time
 _PIECE = 1024  # harmonics of the receptance that are used at a time
 _MIXING = 0.5  # share of the remaining correction that is applied
 _PASS_MIXING = 1.0
+_FASTEST_CONTRACTION = 0.3  # of the corrections in a pass; a larger fall is not trusted to last
 _PATIENCE = 6  # passes within which Anderson's method must halve the correction
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialState`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
@@ -237,9 +239,11 @@ def solve_periodic(
         report(f"outer {text}")
 
     # Each pass updates `motion`, so the return values are not needed here.
-    for tolerance in TOLERANCES:
-        next_pass(motion, tolerance)
-    if any(part.repeated for part in nonlinear):  # some weak residuals need further passes
+    has_further_passes = any(part.repeated for part in nonlinear)
+    rough, fine = TOLERANCES
+    next_pass(motion, rough)
+    next_pass(motion, rough if has_further_passes else fine)
+    if has_further_passes:
         method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING, record.allocate)
         limit = MAX_PASSES
         if stalling := next((part for part in nonlinear if part.instants), None):
@@ -388,9 +392,14 @@ def _pull_to_start(
     return lambda x: x + responses @ (pull_per_error @ (target - start.measured(x, record)))
 
 
-class _Steps(Protocol):
+class _Steps(ABC):
+    @abstractmethod
     def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
         """Return the next motion (harmonics, dofs), given the correction of the present one."""
+
+    def remaining_share(self, errors: NDArray) -> float:
+        """Return the error that remains after relative corrections (dofs,), as a part of them."""
+        return 1.0
 
 
 def _fixed_point(
@@ -419,6 +428,7 @@ def _fixed_point(
         # A DOF that hardly moves is measured against the largest motion of the same unit.
         size = np.maximum(size, _NEGLIGIBLE * (same_unit * size).max(axis=1) + 1e-12)
         errors = np.linalg.norm(proposed - motion, axis=0) / size
+        errors *= method.remaining_share(errors)
         report(f"iteration {count}, change {errors.max():.2%} (limit {tolerance:.2%})")
         if trace.enabled():
             trace.iteration(name, count, errors.max(), tolerance)
@@ -438,7 +448,7 @@ def _fixed_point(
     )
 
 
-class _AndersonSteps:
+class _AndersonSteps(_Steps):
     """The steps of one fixed-point iteration, by Anderson's method (Walker and Ni 2011).
 
     A plain step applies the share `mixing` of the correction. From this, the method subtracts the
@@ -513,6 +523,13 @@ class _AndersonUntilStagnant(_AndersonSteps):
         self.errors: list[float] = []  # the largest relative correction of each step
         self.is_stagnant = False
 
+    def remaining_share(self, errors: NDArray) -> float:
+        """Return q / (1 - q) if the corrections fall by the factor q in each pass (Banach)."""
+        if self.is_stagnant or not self.errors:
+            return 1.0
+        ratio = np.clip(errors.max() / self.errors[-1], _FASTEST_CONTRACTION, 0.5)
+        return ratio / (1 - ratio)
+
     def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
         """Return the next motion (harmonics, dofs); see `_AndersonSteps.step`."""
         self.errors.append(np.max(np.linalg.norm(correction, axis=0) / size))
@@ -523,7 +540,7 @@ class _AndersonUntilStagnant(_AndersonSteps):
         return super().step(motion, correction, size)
 
 
-class _MarchingSteps:
+class _MarchingSteps(_Steps):
     """Steps that solve for the residual of one `force` in the order of time; see `march`."""
 
     def __init__(

@@ -16,6 +16,7 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import rotation
+from model.reuse import cached_property
 
 SPECTRA = ("kaimal", "von_karman", "api", "none")
 # IEC 61400-1 table 1: reference intensity (A+ from ed. 4) and reference speed [m/s]
@@ -51,7 +52,7 @@ class MeanWind:
     upflow: float = 0.0
     shear: float = 0.0
 
-    @property
+    @cached_property
     def axes(self) -> NDArray:
         """Longitudinal, lateral and upward directions as columns (3, 3)."""
         return rotation([0.0, 0.0, self.heading]) @ rotation([0.0, -self.upflow, 0.0])

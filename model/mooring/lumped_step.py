@@ -22,7 +22,7 @@ def advance_nodes(
     step: float,
     tension: NDArray,
 ) -> None:
-    """Add to the `velocity` of the nodes what their forces cause in a time `step` [s].
+    """Add to the `velocity` of the nodes what their forces cause in one time step.
 
     Parameters
     ----------
@@ -34,6 +34,8 @@ def advance_nodes(
         Unstretched length [m], axial stiffness [N/m] and its retardation time [s].
     nodes : (nodes, 7) array
         Mass [kg] and drag factor [kg/m], each across and along the line, and the steady load [N].
+    step : float
+        The time step [s].
     tension : (elements, windows) array
         Takes the tensions [N].
     """

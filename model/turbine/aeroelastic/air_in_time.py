@@ -16,7 +16,7 @@ from numpy.typing import NDArray
 
 from model import fourier
 from model.conventions import in_single_precision, wrapped
-from model.storage import pieces
+from model.storage import Allocate, LargeArray, pieces
 from model.turbine.aero.blade_element import lift_and_drag, polar_coefficients
 from model.turbine.aero.unsteady_in_time import unsteady_coefficients
 from model.turbine.aero.wake_table import WakeTable
@@ -28,6 +28,9 @@ from model.turbine.structure.kinematics import BladePoints, Pose
 _INSTANT = 1e-5  # s, over which the velocity of a point is a difference
 _BLOCK = 500  # instants whose arrays fit into the cache of the processor
 _WAKE_BLOCK = 4000  # instants or harmonics of the induced velocity that are computed at a time
+# Evaluations of an operating rotor that sample the wind where its parts are. The iteration then
+# still moves them by a few hundredths of their σ, which hardly changes the wind that they meet.
+_SAMPLINGS = 2
 _LEAD_IN = 50  # instants before a block; in them the slowest aerofoil lag decays below 2 %
 _LEAD_OUT = 10  # instants after it, from which the aerofoil model interpolates
 
@@ -50,6 +53,7 @@ class AirInTime:
         turbine: AeroelasticTurbine,
         turbulence: Callable[[NDArray, NDArray], NDArray],
         map_blocks: MapBlocks = map,
+        allocate: Allocate = np.empty,
     ) -> None:
         """Take over the aerodynamics of the mean state, and set up the table of the induction.
 
@@ -60,6 +64,9 @@ class AirInTime:
         self.state = with_each_blade(turbine)
         self.turbulence = turbulence
         self.map_blocks = map_blocks
+        self._allocate = allocate
+        self._evaluations = 0  # of an operating rotor
+        self._kept_wind: LargeArray | None = None  # (instants, drag points and elements, 3)
         unsteady = self.air.aerodynamics.unsteady
         self._blade = in_single_precision(self.air.aerodynamics.blade)
         self._unsteady = unsteady and in_single_precision(unsteady)
@@ -71,7 +78,8 @@ class AirInTime:
         """Return the generalised loads (instants, rows) of the air on blades and tower.
 
         `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. For
-        an operating rotor, the times [s] must cover one period in even steps.
+        an operating rotor, the times [s] must cover one period in even steps, and successive calls
+        must be the steps of one iteration; see `_SAMPLINGS`.
         """
         step = float(time[1] - time[0])
         blocks = pieces(len(time), _BLOCK)
@@ -82,7 +90,7 @@ class AirInTime:
 
         def instantaneous_loads(block: slice) -> NDArray:
             elements = elements_of(block)
-            flow, drag = self._flow_and_drag(time[block], elements, rates[block])
+            flow, drag = self._flow_and_drag(time, block, elements, rates)
             return self._total_loads(elements, self._rotor_forces(flow, step), drag)
 
         if not self.air.operating:  # without wake and unsteady aerofoils, the air has no memory
@@ -94,9 +102,13 @@ class AirInTime:
             len(self.air.aerodynamics.blade.radius),
         )
         flow = np.empty((*shape, 4), np.float32)
+        self._evaluations += 1
+        if self._evaluations == _SAMPLINGS:
+            point_count = self.mean.drag.points(self.state.pose).shape[1] + shape[1] * shape[2]
+            self._kept_wind = self._allocate((len(time), point_count, 3), np.float32)
 
         def fill_flow(block: slice) -> NDArray:
-            flow[block], drag = self._flow_and_drag(time[block], elements_of(block), rates[block])
+            flow[block], drag = self._flow_and_drag(time, block, elements_of(block), rates)
             return drag
 
         drag = list(self.map_blocks(fill_flow, blocks))
@@ -116,42 +128,49 @@ class AirInTime:
 
         return np.concatenate(list(self.map_blocks(loads, blocks)))
 
+    @property
+    def _samples_wind(self) -> bool:
+        return self._evaluations <= _SAMPLINGS
+
     def _rotor_forces(self, flow: NDArray, step: float) -> NDArray:
         """Return the `_forces` of all blades, in a flow (instants, blades, elements, 4)."""
         return np.stack([self._forces(of_blade, step) for of_blade in flow.swapaxes(0, 1)], axis=1)
 
     def _flow_and_drag(
-        self, time: NDArray, elements: BladeElementsInPose, rates: NDArray
+        self, time: NDArray, block: slice, elements: BladeElementsInPose, rates: NDArray
     ) -> tuple[NDArray, NDArray]:
         """Return the flow at the blades without the wake, and the drag of tower and nacelle.
 
-        `rates` (instants, coordinates) are the velocities of the elements' pose. The flow
-        (instants, blades, elements, 4) holds axial and tangential velocity, chord angle and
-        skewed-wake correction. The drag (instants, points, 3) is that at the points of `WindDrag`.
+        The `elements` are those in a `block` of the times and of the `rates` of their coordinates.
+        The flow (instants, blades, elements, 4) holds axial and tangential velocity, chord angle
+        and skewed-wake correction. The drag (instants, points, 3) is at the points of `WindDrag`.
         """
-        blade = self.air.aerodynamics.blade
-        wind = self.air.wind
-        pose = elements.pose
+        blade, body, pose = self.air.aerodynamics.blade, self.mean.drag, elements.pose
+        nodes, points = body.points(pose), elements.points.position
         # The velocities of points are finite differences to a slightly later pose.
-        later = Pose(self.state.kinematics, pose.coordinates + _INSTANT * rates)
+        later = Pose(self.state.kinematics, pose.coordinates + _INSTANT * rates[block])
+        of_nodes = (body.points(later) - nodes) / _INSTANT
+        of_points = (BladePoints(later, blade.radius, blade.prebend).position - points) / _INSTANT
 
-        def varying_wind(points: NDArray, later_points: NDArray) -> NDArray:
-            """Return the turbulence less the velocity of the points, in global axes [m/s]."""
-            gusts = np.tensordot(self.turbulence(time, points), wind.axes, (-1, 1))
-            return gusts - (later_points - points) / _INSTANT
+        if self._samples_wind:
+            at_nodes, at_points = (self._wind_at(time[block], where) for where in (nodes, points))
+            across = body.across_tower(pose, at_nodes - of_nodes)
+            at_points += self._tower_influence(pose, points, nodes, across)
+            if self._kept_wind is not None:
+                self._kept_wind[block] = np.hstack([at_nodes, at_points.reshape(len(nodes), -1, 3)])
+        else:
+            assert self._kept_wind is not None
+            at_nodes, at_points = np.split(self._kept_wind[block], [nodes.shape[1]], axis=1)
 
-        body = self.mean.drag
-        nodes = body.points(pose)
-        at_nodes = wind.velocity(nodes) + varying_wind(nodes, body.points(later))
-        across = body.across_tower(pose, at_nodes)
-
-        # The blades also meet the tower's disturbance of that wind.
-        points = elements.points.position
-        later_points = BladePoints(later, blade.radius, blade.prebend).position
-        relative = elements.relative + varying_wind(points, later_points)
-        relative += self._tower_influence(pose, points, nodes, across)
         wake = self.mean.skew if self.air.operating else None
-        return elements.flow(relative, wake).astype(np.float32), body.in_wind(pose, at_nodes)
+        flow = elements.flow(at_points.reshape(points.shape) - of_points, wake)
+        return flow.astype(np.float32), body.in_wind(pose, at_nodes - of_nodes)
+
+    def _wind_at(self, time: NDArray, points: NDArray) -> NDArray:
+        """Return the turbulent wind [m/s] at points (instants, ..., 3), in global axes."""
+        wind = self.air.wind
+        gusts = np.tensordot(self.turbulence(time, points), wind.axes, (-1, 1))
+        return wind.velocity(points) + gusts
 
     def _tower_influence(
         self, pose: Pose, points: NDArray, nodes: NDArray, across: NDArray

@@ -28,8 +28,8 @@ class NonlinearBlades(Force, NonlinearForce):
     """All loads of the air and the periodic weight of the blades, less the linear terms.
 
     The first passes have the linear loads of the wind, because blade pitch and rotor speed do not
-    follow the wind yet. The azimuth is that of their rotor speed. If the azimuth followed every pass,
-    the blades would meet other gusts each time, and the passes could not converge.
+    follow the wind yet. The azimuth is that of their rotor speed. If the azimuth followed every
+    pass, the blades would meet other gusts each time, and the passes could not converge.
     """
 
     name = "blade loads"
@@ -45,7 +45,7 @@ class NonlinearBlades(Force, NonlinearForce):
         # unknown corrects the wind of that simulation [m/s], until both give the same torque.
         self.dofs = (*wind.dofs, WIND_CORRECTION)
         self.names = wind.names
-        self.air = AirInTime(wind.turbine, wind.at, map_blocks)
+        self.air = AirInTime(wind.turbine, wind.at, map_blocks, wind.record.allocate)
         self.passes = 0  # the calls of `residual` so far
 
     def residual(self, motion: NDArray) -> NDArray:
