@@ -45,7 +45,7 @@ def require_capacity(
     `remedy` gets the fraction of the job that would fit, and returns what the user can do.
     """
     limit = memory_limit()
-    free = shutil.disk_usage(gettempdir()).free if temporary > IN_MEMORY else math.inf
+    free = _temporary_space() if temporary > IN_MEMORY else math.inf
     excess = max(memory / limit, temporary / max(free, 1))
     if excess <= 1:
         return
@@ -60,6 +60,17 @@ def require_capacity(
         f"{job} needs about {_gigabytes(temporary)} of temporary files, but {gettempdir()} has"
         f" only {_gigabytes(free)} left; {DISK_REMEDY}. {advice}"
     )
+
+
+def _temporary_space() -> int:
+    """Return the free bytes for temporary files. Python itself would ignore a wrong TMPDIR."""
+    named = os.environ.get("TMPDIR")
+    if named and not (os.path.isdir(named) and os.access(named, os.W_OK)):
+        raise ModelError(
+            f"TMPDIR is {named}, which is not a folder that fowtio can write to. Create the folder,"
+            " or name another one."
+        )
+    return shutil.disk_usage(gettempdir()).free
 
 
 def _gigabytes(size: float) -> str:

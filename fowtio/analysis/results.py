@@ -17,12 +17,7 @@ from model.dynamics.modes import Modes
 from model.dynamics.settings import Settings
 from model.frequencies import Peak, integration_weights
 from model.hydro.qtf import QTF
-from model.loads.channels import (
-    ChannelResponse,
-    channel_response,
-    response_spectra,
-    spectra_by_cause,
-)
+from model.loads.channels import ROTOR_CHANNELS, ChannelResponse, channel_response, spectra_by_cause
 from model.loads.line_tension import CableLoads, cable_loads, tension_along
 from model.loads.statistics import Statistics, channel_spectra, stack
 from model.mooring.system import MooringState, mooring_state
@@ -91,7 +86,7 @@ class LoadCaseResult:
     @cached_property
     def spectra(self) -> np.ndarray:
         """One-sided PSDs (n, c) of the channels [unit²/(rad/s)]."""
-        return response_spectra(self.channels, self.response)
+        return np.add(*self.spectra_by_cause)
 
     @property
     def fixed_frame_spectra(self) -> np.ndarray:
@@ -101,8 +96,19 @@ class LoadCaseResult:
 
     @property
     def spectra_by_cause(self) -> tuple[np.ndarray, np.ndarray]:
-        """The parts (n, c) of `spectra` due to waves, and due to wind and blade rotation."""
-        return spectra_by_cause(self.channels, self.response)
+        """The parts (n, c) of `spectra` due to waves, and due to wind and blade rotation.
+
+        The channels of a simulated rotor are scaled to the variance of that simulation.
+        """
+        from_waves, from_wind = spectra_by_cause(self.channels, self.response)
+        if self.rotor is None:
+            return from_waves, from_wind
+        names = self.channels.names
+        linear = integration_weights(self.omega) @ (from_waves + from_wind)
+        is_simulated = np.isin(names, ROTOR_CHANNELS) & (linear > 0)
+        variance = self.all_statistics.select(names).std ** 2
+        factor = np.divide(variance, linear, out=np.ones(len(names)), where=is_simulated)
+        return factor * from_waves, factor * from_wind
 
     @cached_property
     def statistics(self) -> Statistics:

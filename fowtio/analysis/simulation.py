@@ -138,7 +138,7 @@ def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
 
     def remedy(fraction: float) -> str:
         longest = float(f"{fraction * duration:.2g}")
-        shorter = f"a duration of at most {longest:g} s"
+        shorter = f"a duration such as {longest:g} s, which leaves a reserve"
         if to_write > to_solve:
             return f"Use a longer time step, or {shorter}."
         return f"Use {shorter}. For statistics of a longer time, simulate several seeds."

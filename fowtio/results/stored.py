@@ -83,7 +83,7 @@ class StoredResult(LabelledResult):
 
     @property
     def spectra(self) -> np.ndarray:
-        """One-sided PSDs (n, c) of the channels [unit²/(rad/s)]."""
+        """One-sided PSDs (n, c) of the channels [unit²/(rad/s)], which are not kept."""
         return np.add(*self.spectra_by_cause)
 
     @cached_property

@@ -68,6 +68,12 @@ def test_the_limit_of_a_container_counts(tmp_path):
         assert capacity.memory_limit() == 1e6
 
 
+def test_a_misspelt_temporary_folder_is_not_passed_over(tmp_path, monkeypatch):
+    monkeypatch.setenv("TMPDIR", str(tmp_path / "scratsh"))
+    with pytest.raises(fowtio.ModelError, match=r"TMPDIR is .*scratsh, which is not a folder"):
+        capacity.require_capacity("a job", 0.0, str, temporary=1e9)
+
+
 def test_a_job_needs_room_for_its_temporary_files():
     """A quarter of the job would fill the disk, and the remedy leaves half of that free."""
     with patch("shutil.disk_usage", return_value=SimpleNamespace(free=1e9)):

@@ -40,6 +40,7 @@ from fowtio.report.table import Table, columns, damping_cell
 from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.results.inputs import input_files, origin
 from model.describe import quantity
+from model.loads.statistics import Statistics
 from model.system.speed_loop import Margins
 
 _MODES = {"surge": "Surge", "pitch": "Pitch", "rotor_speed": "Speed"}
@@ -210,7 +211,27 @@ def outcome(tuning: Tuning) -> str:
         percent = 100 * (trial.fatigue / tuning.before.fatigue - 1)
         effect = "raises" if percent > 0 else "lowers"
         text = f"The tuning {effect} the tower-base DEL by {abs(percent):.1f} %. {text}"
+    text += f" The given controller has a margin of {tuning.before.margin:.2f}."
+    text += _power_change(tuning)
     return f"{text} The tuned gains follow from the options {options}."
+
+
+def _power_change(tuning: Tuning) -> str:
+    """Return a sentence on the largest rise of σ of the power, which the search does not limit."""
+    assert tuning.after is not None
+    pairs = [
+        (case, before["GenPwr"].std / 1e6, after["GenPwr"].std / 1e6)
+        for case, before in tuning.before.responses.items()
+        if isinstance(before, Statistics)
+        and isinstance(after := tuning.after.responses[case], Statistics)
+    ]
+    if not (rising := [pair for pair in pairs if pair[2] > pair[1] + 0.01]):
+        return ""
+    case, old, new = max(rising, key=lambda pair: pair[2] - pair[1])
+    return (
+        f" The standard deviation of the power rises most at {case.wind_speed:g} m/s, from"
+        f" {old:.2f} to {new:.2f} MW."
+    )
 
 
 def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:

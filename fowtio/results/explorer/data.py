@@ -26,7 +26,7 @@ from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import conditions_label
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
-from model.loads.channels import MOTION_CHANNELS, spectra_by_cause
+from model.loads.channels import MOTION_CHANNELS
 from model.mooring.system import line_profiles, mooring_state
 
 _PLOTTED = 110  # frequencies in the plots, in addition to the natural frequencies
@@ -169,7 +169,7 @@ def _response(result: LoadCaseResult) -> dict[str, Any]:
         "waves": encoded(waves.sum(axis=0)[plotted], power=2),
     }
     if result.point.wind is not None:
-        from_waves, _ = spectra_by_cause(channels, result.response)
+        from_waves, _ = result.spectra_by_cause
         data["fromWaves"] = encoded(from_waves[plotted].T, power=6)
     return data
 

@@ -220,3 +220,12 @@ def test_overspeed_and_small_negative_damping(operating, monkeypatch):
         )
         found["unstable"] = "info" if ratio > -0.003 else "warning"
         assert {a.code: a.severity for a in alerts if a.code != "sampling_error"} == found
+
+
+def test_the_spectra_of_a_simulated_rotor_have_its_variances(operating):
+    """Near rated wind speed, the limits of the controller make the linear spectra far too large."""
+    case = replace(operating.cases[0], wind_speed=11.5)
+    result = fowtio.analyse(operating.model, [case])[0]
+    psd = result.psd.sel(channel=["RotSpeed", "BldPitch1", "GenPwr", "PtfmPitch"])
+    expected = [result.statistics[name].std for name in psd.channel.values.tolist()]
+    assert np.sqrt(psd.integrate("frequency").values) == pytest.approx(expected, rel=0.005)

@@ -41,7 +41,9 @@ def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     assert data["after"]["tower_base_del"] < 0.95 * data["before"]["tower_base_del"]
     assert max(case["wind_speed"] for case in data["after"]["load_cases"]) == 25
     assert max(data["after"]["gains"]["PC_GS_KP"]) < 0
-    assert "Tower fatigue against overspeed" in (tmp_path / "tuning.html").read_text()
+    report = (tmp_path / "tuning.html").read_text()
+    assert "Tower fatigue against overspeed" in report
+    assert f"given controller has a margin of {data['before']['modulus_margin']:.2f}" in report
 
 
 @pytest.mark.slow
