@@ -217,7 +217,7 @@ def outcome(tuning: Tuning) -> str:
 
 
 def _power_change(tuning: Tuning) -> str:
-    """Return a sentence on the largest rise of σ of the power, which the search does not limit."""
+    """Return a sentence on any clear rise of σ of the power, which the search does not limit."""
     assert tuning.after is not None
     pairs = [
         (case, before["GenPwr"].std / 1e6, after["GenPwr"].std / 1e6)
@@ -225,7 +225,7 @@ def _power_change(tuning: Tuning) -> str:
         if isinstance(before, Statistics)
         and isinstance(after := tuning.after.responses[case], Statistics)
     ]
-    if not (rising := [pair for pair in pairs if pair[2] > pair[1] + 0.01]):
+    if not (rising := [pair for pair in pairs if pair[2] > 1.1 * pair[1] + 0.01]):
         return ""
     case, old, new = max(rising, key=lambda pair: pair[2] - pair[1])
     return (
