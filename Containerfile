@@ -1,6 +1,6 @@
 # podman build -t fowtio .
 # podman run --rm -v "$PWD:/work" fowtio run main.fst
-FROM docker.io/library/python:3.13-slim
+FROM docker.io/library/python:3.14-slim
 
 # gcc builds FMUs (fowtio fmu)
 RUN apt-get update \

@@ -1,6 +1,6 @@
 # make demo: analyse, validate and export the bundled example.  make test: the quick tests.  Both install what they need.
-PYTHON ?= python3
-OLDEST_PYTHON ?= python3.11
+PYTHON_VERSION := $(shell cat .python-version)
+PYTHON ?= python$(PYTHON_VERSION)
 VENV ?= .venv
 BIN = $(VENV)/bin
 INSTALL = $(BIN)/python validation/tools/install.py
@@ -20,7 +20,7 @@ PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dis
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # modules are compiled when they are first used; most never are
 
-.PHONY: demo test static openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows wheel release clean
+.PHONY: demo test static openfast openfast-programs workflows scorecard references differential lock docs bench windows wheel release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
@@ -81,10 +81,12 @@ $(VENV)/actionlint/bin/actionlint: | $(BIN)/pip
 workflows: $(VENV)/actionlint/bin/actionlint
 	$< .github/workflows/*.yml
 
-# Only the controller library of ROSCO is used, so the dependencies of its toolbox are left out.
+# Only the controller library of ROSCO is used. It needs neither the dependencies of the toolbox nor Python,
+# so the wheel for Python 3.13, the newest one, serves.
 openfast: openfast-programs $(VENV)/.installed
 	@ln -sf ../openfast/bin/openfast ../openfast/bin/turbsim $(BIN)
-	@$(INSTALL) --no-deps rosco==$(ROSCO_VERSION)
+	@$(INSTALL) --no-deps --upgrade --python-version 3.13 --only-binary :all: rosco==$(ROSCO_VERSION) \
+	    --target "$$($(BIN)/python -c 'import sysconfig; print(sysconfig.get_path("platlib"))')"
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
 
 # fowtio run against stored OpenFAST statistics; see docs/validation/validation.md.
@@ -104,18 +106,8 @@ differential: $(VENV)/.installed
 lock:
 	$(PYTHON) -m venv build/lock
 	build/lock/bin/pip install --quiet --disable-pip-version-check uv
-	build/lock/bin/uv pip compile pyproject.toml --quiet --all-extras --universal --python-version 3.11 \
+	build/lock/bin/uv pip compile pyproject.toml --quiet --all-extras --universal --python-version $(PYTHON_VERSION) \
 	    --no-annotate --custom-compile-command "make lock" -o requirements.lock $(if $(UPGRADE),--upgrade)
-
-# The oldest Python and dependencies that pyproject.toml allows; the latter have no wheels for a recent Python.
-oldest:
-	$(if $(shell command -v $(OLDEST_PYTHON)),,$(error The oldest dependencies need $(OLDEST_PYTHON), which is \
-	    not on PATH. Install it, or give its path: make $(MAKECMDGOALS) OLDEST_PYTHON=/path/to/python3.11))
-	$(OLDEST_PYTHON) -m venv --clear build/oldest
-	sed -n '/^dependencies/,/^]/s/.*"\(.*\)>=\(.*\)",/\1==\2/p' pyproject.toml > build/oldest.txt
-	build/oldest/bin/pip install --quiet -c build/oldest.txt . pytest hypothesis fmpy
-	build/oldest/bin/pytest tests/fowtio/study tests/fowtio/report tests/model/system/test_solve.py tests/fowtio/cli/test_terminal.py \
-	    tests/fowtio/results/test_campbell.py tests/model/test_describe.py
 
 docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --strict
@@ -156,12 +148,11 @@ SOURCES := Makefile pyproject.toml requirements.lock tests/conftest.py \
     $(call files_in,fowtio model templates validation benchmarks tests/support docs/basin)
 NO_TESTS_SELECTED = 5  # an exit status of pytest
 
-release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,$(addprefix build/release/,oldest wheel))
+release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,build/release/wheel)
 	$(if $(TEST_FOLDERS),,$(error FOLDER must name a folder of tests, such as tests/invariance))
 	@echo "All steps have passed. To repeat them, delete build/release."
 
 build/release/tests/project/passed: README.md $(call files_in,docs)
-build/release/oldest: $(call files_in,tests/fowtio tests/model)
 
 .SECONDEXPANSION:
 build/release/%/passed: $(SOURCES) $$(call files_in,$$* -maxdepth 1) | $(VENV)/.complete openfast
@@ -169,7 +160,7 @@ build/release/%/passed: $(SOURCES) $$(call files_in,$$* -maxdepth 1) | $(VENV)/.
 	$(BIN)/python .ci/check_skips.py $(@D)/slow.xml
 	@touch $@
 
-build/release/oldest build/release/wheel: $(SOURCES)
+build/release/wheel: $(SOURCES)
 	$(MAKE) $(@F)
 	@mkdir -p $(@D) && touch $@
 

@@ -175,7 +175,7 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
             f"{largest_error(handover):.2f}",
             f"{(errors[0] > bounds).sum()} of {len(names)}",
         )
-        print("  ".join(map(str.rjust, cells, map(len, headings))))
+        print("  ".join(map(str.rjust, cells, map(len, headings), strict=True)))
 
 
 if __name__ == "__main__":

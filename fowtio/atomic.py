@@ -383,7 +383,7 @@ def _is_own(workspace: Path) -> bool:
                 journal.is_file() and json.loads(journal.read_bytes())["stamp"] == _stamp(workspace)
             )
         )
-    except (OutputError, OSError, ValueError, TypeError, KeyError, RecursionError):
+    except OutputError, OSError, ValueError, TypeError, KeyError, RecursionError:
         return False
 
 
@@ -431,7 +431,7 @@ def _locked(path: Path, *, wait: bool = True) -> Iterator[bool]:
             handle = os.open(path, os.O_RDONLY)
             stack.callback(os.close, handle)
             fcntl.flock(handle, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
-        except (OSError, AttributeError):  # in use, removed just now, or a system without locks
+        except OSError, AttributeError:  # in use, removed just now, or a system without locks
             yield False
         else:
             yield True
@@ -440,7 +440,7 @@ def _locked(path: Path, *, wait: bool = True) -> Iterator[bool]:
 def _is_link(path: Path) -> bool:
     try:
         status = path.lstat()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return False
     return stat.S_ISLNK(status.st_mode) or getattr(status, "st_reparse_tag", 0) == _JUNCTION
 

@@ -19,7 +19,7 @@ from dataclasses import fields, is_dataclass
 from functools import cache
 from importlib import metadata
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 import platformdirs
@@ -31,8 +31,6 @@ from fowtio.lazy import imported
 from model.compiled import hooks
 from model.reuse import read_only
 from model.values import fingerprint
-
-T = TypeVar("T")
 
 CACHE_VARIABLE, REUSE_VARIABLE = "FOWTIO_CACHE", "FOWTIO_REUSE"
 SIZE_VARIABLE = "FOWTIO_CACHE_MB"
@@ -133,7 +131,7 @@ def input_key(*inputs: object, labelled: bool = True) -> str | None:
         return None
 
 
-def memory_cached(kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
+def memory_cached[T](kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
     """Return the value that this process has cached under `key`, or else compute and cache it.
 
     Each `kind` of value has a cache of its own, which holds the `count` most recently used. A key
@@ -152,7 +150,7 @@ def memory_cached(kind: str, key: str | None, compute: Callable[[], T], count: i
     return value
 
 
-def disk_cached(kind: str, key: str | None, compute: Callable[[], T], count: int = 8) -> T:
+def disk_cached[T](kind: str, key: str | None, compute: Callable[[], T], count: int = 8) -> T:
     """Return a value as `memory_cached` does, but look in the cache folder before computing it.
 
     The value consists of arrays, numbers, strings, tuples, dictionaries with string keys, and

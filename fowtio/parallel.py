@@ -11,7 +11,7 @@ from contextvars import copy_context
 from multiprocessing import parent_process
 from pathlib import Path
 from threading import current_thread, main_thread
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 from threadpoolctl import threadpool_limits
@@ -23,11 +23,10 @@ from fowtio.progress import ProgressBar, log, prefixed
 
 _MOST_THREADS = 4  # more would wait for Python between the calls of compiled code
 
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 
-
-def in_threads(compute: Callable[[Item], Result], items: Iterable[Item]) -> list[Result]:
+def in_threads[Item, Result](
+    compute: Callable[[Item], Result], items: Iterable[Item]
+) -> list[Result]:
     """Return the results of independent computations, which share the processor's cores.
 
     Threads suffice, because Python is free while NumPy, a compiled loop or the binary of an FMU

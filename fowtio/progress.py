@@ -10,14 +10,11 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
-from typing import ParamSpec, TypeVar
 
 from fowtio.threads import one_thread
 from model import trace
 from model.names import require_known_keywords
 
-P = ParamSpec("P")
-R = TypeVar("R")
 Progress = Callable[[str], object]  # receives the text of each message
 
 RESULT = logging.INFO + 5
@@ -70,7 +67,7 @@ def silenced() -> AbstractContextManager[None]:
 
 
 @contextmanager
-def prefixed(label: "str | ProgressBar") -> Iterator[None]:
+def prefixed(label: str | ProgressBar) -> Iterator[None]:
     """Begin the messages of a block with a label unless it is empty, or with a current bar."""
     token = _labels.set((*_labels.get(), label))
     try:
@@ -145,7 +142,7 @@ def sent_to(receive: Progress, level: int = logging.INFO) -> AbstractContextMana
     return handled_by(Callback(level))
 
 
-def entry_point(function: Callable[P, R]) -> Callable[P, R]:
+def entry_point[**P, R](function: Callable[P, R]) -> Callable[P, R]:
     """Run a public computation with `one_thread`, and send its messages to `progress`.
 
     This decorator consumes that keyword. A function declares `progress: Progress | None = None`

@@ -11,14 +11,12 @@ Theory: docs/reference/conventions.md
 from __future__ import annotations
 
 from copy import copy
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.reuse import shared_results
-
-T = TypeVar("T")
 
 PLATFORM_DOFS = ("surge", "sway", "heave", "roll", "pitch", "yaw")
 TOWER_FORE_AFT = "tower_fa1"
@@ -47,7 +45,7 @@ def frozen(array: ArrayLike, dtype: type = float) -> NDArray:
     return out
 
 
-def in_single_precision(instance: T) -> T:
+def in_single_precision[T](instance: T) -> T:
     """Return a copy of a dataclass whose real arrays do not raise the precision of long series."""
     single = copy(instance)
     for name, value in vars(instance).items():

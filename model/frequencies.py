@@ -14,14 +14,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import wraps
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.reuse import read_only, shared_results
-
-T = TypeVar("T")
 
 _CACHED_GRIDS = 1  # an operating point solves one batch at a time
 _BY_GRID = "_by_grid"  # the attribute of an object that holds these results
@@ -96,7 +94,7 @@ def frequency_grid(
     band_count = len(band_ends) - 1
     minimum = min(_BAND_POINTS, count // band_count)
     counts = minimum + np.diff(np.rint(band_ends / u[-1] * (count - minimum * band_count)))
-    bands = map(np.linspace, band_ends[:-1], band_ends[1:], counts.astype(int))
+    bands = map(np.linspace, band_ends[:-1], band_ends[1:], counts.astype(int), strict=True)
     grid = np.interp(np.concatenate(list(bands)), u, fine)
 
     # Two bands have a point on each edge. Move these to its two sides.
@@ -272,7 +270,7 @@ def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArr
     return direct_weights, conjugate_weights
 
 
-def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArray], T]:
+def cached_by_grid[T](method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArray], T]:
     """Let an object keep the results of a method for the last frequency grids it was given."""
 
     @wraps(method)

@@ -6,9 +6,8 @@ import difflib
 import functools
 import inspect
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
-Class = TypeVar("Class", bound=type)
 _MOST_LISTED = 12  # names; a longer list is not read
 
 
@@ -48,7 +47,7 @@ def require_known_keywords(
             raise TypeError(f"{function.__name__} has no argument {name!r}; {hint}") from None
 
 
-def explains_mistakes(**synonyms: str) -> Callable[[Class], Class]:
+def explains_mistakes[Class: type](**synonyms: str) -> Callable[[Class], Class]:
     """Return a decorator for a dataclass that users make, which explains its TypeErrors.
 
     These come from a misspelt keyword, or from a text in place of a number. The `synonyms` are the

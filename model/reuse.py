@@ -10,12 +10,10 @@ from __future__ import annotations
 import functools
 from collections.abc import Callable
 from types import MethodType
-from typing import Any, TypeVar
+from typing import Any
 from weakref import WeakValueDictionary
 
 import numpy as np
-
-T = TypeVar("T")
 
 # Instances of other classes, such as a user's own force, may need to change their arrays.
 _PACKAGES = ("model.", "fowtio.", "scipy.interpolate.")
@@ -24,7 +22,7 @@ _SCALARS = frozenset({str, bytes, int, float, complex, bool, type(None)})
 _protected: WeakValueDictionary[int, object] = WeakValueDictionary()  # by their id
 
 
-def read_only(value: T) -> T:
+def read_only[T](value: T) -> T:
     """Make every array that can be reached from a value read-only, and return the value.
 
     Nothing is copied. The arrays that a `cached_property` adds to it later are read-only too.
@@ -55,7 +53,7 @@ def _has_shared_attributes(item: object) -> bool:
     return type(item).__module__.startswith(_PACKAGES) and hasattr(item, "__dict__")
 
 
-class cached_property(functools.cached_property[T]):
+class cached_property[T](functools.cached_property[T]):
     """A property that is computed once, and is `read_only` if its owner is."""
 
     def __init__(self, compute: Callable[[Any], T]) -> None:
@@ -67,7 +65,7 @@ class cached_property(functools.cached_property[T]):
         super().__init__(protected)
 
 
-def shared_results(count: int) -> Callable[[Callable[..., T]], Callable[..., T]]:
+def shared_results[T](count: int) -> Callable[[Callable[..., T]], Callable[..., T]]:
     """Return a decorator that keeps the last `count` results of a function, `read_only`."""
 
     def decorate(compute: Callable[..., T]) -> Callable[..., T]:

@@ -41,7 +41,7 @@ def differences(first: object, second: object, name: str = "") -> list[str]:
             names += differences(getattr(first, key), getattr(second, key), prefix + key)
         return names
     if isinstance(first, tuple) and isinstance(second, tuple):  # they may be ragged
-        same = len(first) == len(second) and not any(map(differences, first, second))
+        same = len(first) == len(second) and not any(map(differences, first, second, strict=True))
         return [] if same else [name]
     return [] if np.array_equal(np.asarray(first), np.asarray(second)) else [name]
 

@@ -50,7 +50,7 @@ def relinearised(
     models, operations, first_points = zip(*turbines, strict=True)
     points = list(first_points)
     for iteration in range(MAX_LINEARISATIONS):
-        systems = list(map(equations_of_motion, models, operations, points))
+        systems = list(map(equations_of_motion, models, operations, points, strict=True))
         states = [
             Equilibrium(point, system, mean)
             for point, (system, mean) in zip(points, balance(systems), strict=True)

@@ -29,7 +29,7 @@ def named_event(
     wind_step: float | None,
     shutdown: float | None,
     uniform_wind: Path | None,
-) -> "Event | None":
+) -> Event | None:
     """Return the event of the options, if there is one."""
     from fowtio import events
     from fowtio.formats.text import is_number, number

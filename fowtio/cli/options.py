@@ -64,7 +64,7 @@ def number_list(text: str | None) -> list[float]:
             # A single number is the range from itself to itself.
             first, last, step = [numbers[0], numbers[0], 1.0] if len(numbers) == 1 else numbers
             count = floor((last - first) / step + 1e-9) + 1
-        except (ValueError, ArithmeticError):
+        except ValueError, ArithmeticError:
             count = 0
         if count < 1:
             raise typer.BadParameter(

@@ -456,7 +456,7 @@ def _axes(reference: Any, values: Sequence[Any]) -> list[_Axis]:
     try:
         origin = np.asarray(reference, dtype=float)
         changes = np.array([np.ravel(np.asarray(value, dtype=float) - origin) for value in values])
-    except (TypeError, ValueError):  # no numbers, or different shapes
+    except TypeError, ValueError:  # no numbers, or different shapes
         return separate_axes
     if not np.isfinite(changes).all():
         return separate_axes

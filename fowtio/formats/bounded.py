@@ -41,7 +41,7 @@ def _unreadable(path: Path, expected: str) -> Iterator[None]:
     """Turn any error of a library's parser into a FormatError; they have no common class."""
     try:
         yield
-    except (FormatError, MemoryError):
+    except FormatError, MemoryError:
         raise
     except RecursionError:
         raise FormatError(path, expected=f"at most {MAX_NESTING} levels", found="more") from None

@@ -35,5 +35,5 @@ def _program(path: Path) -> str | None:
             if "simulation_parameters" in file or "bem_data" in file:
                 return "BEMIO"
             return file.visititems(of_signal)
-    except (OSError, RuntimeError, KeyError, ValueError):  # its reader reports a damaged file
+    except OSError, RuntimeError, KeyError, ValueError:  # its reader reports a damaged file
         return None

@@ -92,7 +92,7 @@ def _recognises(path: Path, head: bytes) -> bool:
                 str(source.decode() if isinstance(source, bytes) else source).startswith("fowtio ")
                 and "channel" in file
             )
-    except (OSError, RuntimeError, KeyError, UnicodeDecodeError):
+    except OSError, RuntimeError, KeyError, UnicodeDecodeError:
         return False
 
 

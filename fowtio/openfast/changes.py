@@ -155,7 +155,7 @@ def _is_input_file(value: str | Path) -> bool:
 
 
 def _same(a: Values, b: Values) -> bool:
-    return len(a) == len(b) and all(map(_equal, a, b))
+    return len(a) == len(b) and all(map(_equal, a, b, strict=True))
 
 
 def _equal(a: str | Path, b: str | Path) -> bool:

@@ -297,7 +297,7 @@ def _has_deck_waves(case: LoadCase, deck: Deck) -> bool:
     if len(case.more_seas) != len(deck.sea.more_seas):
         return False
     deck_seas = (deck.sea.sea, *deck.sea.more_seas)
-    return not any(map(differences, case.seas, deck_seas))
+    return not any(map(differences, case.seas, deck_seas, strict=True))
 
 
 def _with_event(

@@ -13,7 +13,7 @@ from functools import partial, wraps
 from html import escape
 from itertools import groupby
 from pathlib import Path
-from typing import Any, TypeAlias, TypeVar
+from typing import Any
 
 import numpy as np
 
@@ -38,8 +38,7 @@ from fowtio.report.chart import (
 from fowtio.report.drawing import Drawing, Picture
 from fowtio.report.svg import chart_html, chart_svg
 
-GivenAxes: TypeAlias = "mpl.axes.Axes | Sequence[mpl.axes.Axes] | np.ndarray | None"
-Subject = TypeVar("Subject")
+type GivenAxes = mpl.axes.Axes | Sequence[mpl.axes.Axes] | np.ndarray | None
 HULL = "#E6C24A"
 DPI = 150
 _PIXELS_PER_INCH = 96  # of a page
@@ -104,7 +103,7 @@ _CHART_RC: dict[Any, Any] = RC | {
 }
 
 
-def styled(draw: Callable[[Subject], Drawing]) -> Callable[[Subject], Drawing]:
+def styled[Subject](draw: Callable[[Subject], Drawing]) -> Callable[[Subject], Drawing]:
     """Decorate a function that draws with Matplotlib, so that it has the style of the reports."""
 
     @wraps(draw)

@@ -354,7 +354,7 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
     point_dim, line_dims = "operating_point", "operating_point line"
     # Each operating point has the moorings at its own water level.
     systems = [p.system.mooring for p in operating_points.points if p.system.mooring]
-    shapes, tensions = zip(*map(line_profiles, systems, states), strict=True)
+    shapes, tensions = zip(*map(line_profiles, systems, states, strict=True), strict=True)
     offset, force, offset_states = force_offset_curve(
         system, heading=0.0, mean_offsets=[s.offset for s in states]
     )

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
 from fowtio.analysis.analyse import solve_cases
@@ -20,7 +19,6 @@ from model.mooring.channels import upper_tensions
 OMITTED_PHYSICS = "omitted_physics"
 _HIGH_SEA = 5.0  # m of significant height at full scale; a lower sea rarely sizes the moorings
 _STEEP_SEA = 0.5  # m/s of Hs over Tp; short waves have the largest drift
-Result = TypeVar("Result", bound=LoadCaseResult)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,7 +50,7 @@ class OmittedPhysics:
         return " and ".join(self.physics)
 
 
-def governing_storms(results: Sequence[Result]) -> list[Result]:
+def governing_storms[Result: LoadCaseResult](results: Sequence[Result]) -> list[Result]:
     """Return the severe seas that can have the largest tension or offset with all physics."""
     storms = [item for item in results if _is_severe(item) and _is_comparable(item)]
     # Wind and current can govern the quasi-static tension, although the waves govern the true one.

@@ -154,5 +154,5 @@ def balanced_depth(model: Model, mooring: Path) -> float | None:
         return scipy.optimize.brentq(
             net_force, *model.depth * np.array([1 - _SAME_DEPTH, 1 + _SAME_DEPTH])
         )
-    except (ValueError, FormatError):  # there is no balance in that range
+    except ValueError, FormatError:  # there is no balance in that range
         return None

@@ -320,7 +320,7 @@ def _rotor_values(deck: Deck) -> tuple[dict[str, Any], list[str]]:
         rotor = {"path": tables[0], **_operation(settings)}
     except FormatError as error:
         return {}, [f"no rotor performance table: {error}"]
-    except (KeyError, IndexError, ValueError):
+    except KeyError, IndexError, ValueError:
         return {}, [
             f"no rotor performance table: PerfFileName in {controller} names none that exists"
         ]

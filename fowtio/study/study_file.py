@@ -179,7 +179,7 @@ def _is_image(content: bytes, kind: str) -> bool:
         return content.startswith(_SIGNATURES[kind])
     try:
         return ElementTree.fromstring(content).tag.rpartition("}")[2] == "svg"
-    except (ElementTree.ParseError, LookupError):
+    except ElementTree.ParseError, LookupError:
         return False
 
 

@@ -556,7 +556,7 @@ def _compare_means(
     # `datum` holds the values at rest that were added to zeroed records; otherwise it is zero.
     recorded = mean - records.datum
     static = point.outputs.select(records.names).mean - records.datum
-    errors = list(map(_mean_errors, static, recorded, std))
+    errors = list(map(_mean_errors, static, recorded, std, strict=True))
     figures = {
         "prediction": errors,
         "mean_error_rest": [channel.mean_error for channel in errors],
@@ -833,7 +833,7 @@ def _histories(records: Records, replay: Replay) -> tuple[ComparedHistories, np.
         reference=reference[0] - reference[0].mean(axis=0),
         replayed=simulated[0] - simulated[0].mean(axis=0),
     )
-    return first, np.mean(list(map(correlation, simulated, reference)), axis=0)
+    return first, np.mean(list(map(correlation, simulated, reference, strict=True)), axis=0)
 
 
 def _input_error(

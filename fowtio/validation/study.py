@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from math import inf
 from pathlib import Path
-from typing import TypeVar
 
 from fowtio.alerts import (
     FAIL,
@@ -51,7 +50,6 @@ _ESTIMATES = ("data_range", "light_damping", "drift_pairs", "stiffening")
 _OF_OPENFAST = "minimum_pitch"  # a note on OpenFAST's results, which matters if they differ
 
 Outcome = Validation | DecayComparison | NotCompared
-Row = TypeVar("Row", Reference, DecayReference)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -357,7 +355,7 @@ def _faulty_seed(error: FowtioError, files: tuple[Path, ...]) -> int | None:
     return None
 
 
-def with_use(reference: Row, study: Study) -> Row:
+def with_use[Row: (Reference, DecayReference)](reference: Row, study: Study) -> Row:
     """Return a reference, marked for calibration if it shares data with a calibration case."""
     rows: list[Reference | DecayReference] = [*study.references, *study.decays]
     for other in (r for r in rows if r.use == CALIBRATION):

@@ -180,7 +180,7 @@ def replay_figures(
     random = np.where(follows_unknown_wind, 1.0, random)
     narrowing = np.sqrt(2 * random * (2 - random))
     block_std, block_del = _block_widths(records, replay.series)
-    differences = list(map(np.subtract, replay.series, records.cut_channels))
+    differences = list(map(np.subtract, replay.series, records.cut_channels, strict=True))
     return {
         "cross_wind_share": replay.cross_wind_share + np.zeros(len(records.names)),
         "rests_at_limit": follows_unknown_wind,

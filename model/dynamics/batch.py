@@ -8,23 +8,22 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import fields, is_dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 
-Data = TypeVar("Data")
 Index = int | slice | np.ndarray
 UNBATCHED = {"batched": False}
 """Metadata of a dataclass field whose array has no batch axis."""
 
 
-def take(data: Data, index: Index) -> Data:
+def take[Data](data: Data, index: Index) -> Data:
     """Return the data of some load cases; an integer removes the batch axis."""
     shared = 0 if isinstance(index, int | np.integer) else slice(None)
     return _map(lambda array: array[index if len(array) > 1 else shared], data)
 
 
-def concatenate(parts: Sequence[Data], sizes: Sequence[int]) -> Data:
+def concatenate[Data](parts: Sequence[Data], sizes: Sequence[int]) -> Data:
     """Join batches of nested data along their first axis, which runs over load cases.
 
     `sizes` gives the number of load cases in each of the `parts`. An array with a first axis of
@@ -41,7 +40,7 @@ def concatenate(parts: Sequence[Data], sizes: Sequence[int]) -> Data:
     return parts[0] if len(parts) == 1 else _map(join, *parts)
 
 
-def where(mask: np.ndarray, new: Data, old: Data) -> Data:
+def where[Data](mask: np.ndarray, new: Data, old: Data) -> Data:
     """Return `new` for the load cases of a mask (cases,), and `old` for the others."""
     if mask.all():
         return new

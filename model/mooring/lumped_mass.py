@@ -116,7 +116,7 @@ class LumpedLeg:
             for coefficient in (dynamics.drag, np.pi * dynamics.axial_drag)
         ]
         weights = np.outer([0.0, 0.0, -1.0], system.weight_per_length)
-        self.load = np.array(list(map(at_nodes, weights, system.point_load.T)))
+        self.load = np.array(list(map(at_nodes, weights, system.point_load.T, strict=True)))
 
         # No axial mode is faster than that in which neighbouring nodes move against each other.
         node_stiffness = 2 * self.stiffness @ np.abs(self.difference)

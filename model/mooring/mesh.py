@@ -325,7 +325,7 @@ def leg_meshes(
 
     def nodes_at(fractions: NDArray) -> list[_LineNodes]:
         positions, tensions = spans.profile(fractions)
-        return list(map(_LineNodes, fractions, positions, tensions))
+        return list(map(_LineNodes, fractions, positions, tensions, strict=True))
 
     is_cable = system.cables
     nodes = nodes_at(np.array([_catenary_fractions(touchdown) for touchdown in spans.touchdown]))

@@ -279,7 +279,7 @@ class _Catenaries(NonlinearForce):
         position = self.position + displacement
         # The instants are solved in blocks, each starting from its solution in the previous call.
         offsets = np.array_split(position, len(self.blocks))
-        self.blocks = list(map(self._solved, offsets, self.blocks))
+        self.blocks = list(map(self._solved, offsets, self.blocks, strict=True))
 
         force = np.vstack([block.force for block in self.blocks])
         # The equations already have the linear force -K x and the `steady` force of the

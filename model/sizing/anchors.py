@@ -11,14 +11,11 @@ Theory: docs/reference/hull_design.md#cost-and-anchors
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from model.sizing.hull import STEEL_DENSITY
-
-_Curve = TypeVar("_Curve")
 
 SAFETY = 1.5  # on the largest tension at the anchor ([1], section 8.1.1)
 UPLIFT_TOLERANCE = 0.01  # of the horizontal load: rounding of a line that just rests on the seabed
@@ -178,7 +175,7 @@ def suction_pile_size(
     return length, diameter, wall, STEEL_DENSITY * np.pi * (diameter - wall) * wall * length
 
 
-def _soil_curve(soil: str, table: dict[str, _Curve], kind: str) -> _Curve:
+def _soil_curve[Curve](soil: str, table: dict[str, Curve], kind: str) -> Curve:
     if soil not in table:
         raise ValueError(f"no curve for {kind} in {soil!r}; there are {', '.join(table)}")
     return table[soil]

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -19,18 +19,17 @@ from model.hydro.strip.shape import CORNERS, MemberShape, between
 if TYPE_CHECKING:
     from manifold3d import Manifold
 
-Shape = TypeVar("Shape", bound=MemberShape)
 WELD = 1e-6  # m by which members grow, so that faces that touch merge in spite of rounding
 
 
-def grown(member: Shape, margin: float) -> Shape:
+def grown[Shape: MemberShape](member: Shape, margin: float) -> Shape:
     """Return a member that is larger by a margin [m] on all sides."""
     step = margin * member.frame[2]
     larger = member.resized(member.size + 2 * margin)
     return replace(larger, start=member.start - step, end=member.end + step)
 
 
-def hollow(member: Shape, wall: float) -> Shape:
+def hollow[Shape: MemberShape](member: Shape, wall: float) -> Shape:
     """Return the space inside the wall [m] of a member, over its whole length."""
     return member.resized(np.maximum(member.size - 2 * wall, WELD))
 

@@ -178,7 +178,9 @@ def test_buoyancy_and_weight_balance_about_any_origin():
         hydrostatic_contribution(hydro, "", angles),
         platform_contribution(body, 9.81, "", angles),
     )
-    load, stiffness = map(np.add, *(part.static(np.r_[0, 0, 0, angles]) for part in parts))
+    load, stiffness = map(
+        np.add, *(part.static(np.r_[0, 0, 0, angles]) for part in parts), strict=True
+    )
     assert load == pytest.approx(0.0, abs=1.0)
     assert stiffness == pytest.approx(0.0, abs=1.0)
 

@@ -112,7 +112,9 @@ def errors(name):
         largest = max(cable.curvature_max.max() for cable in cables)
         out["largest curvature"] = np.array([largest / wanted.max() - 1])
         counts = [len(line["curvature"]) for line in reference.values()]
-        out["each bend"] = np.array(list(map(_between_chords, cables, counts))) / wanted - 1
+        out["each bend"] = (
+            np.array(list(map(_between_chords, cables, counts, strict=True))) / wanted - 1
+        )
     wanted = np.array([line["T"][:3] for line in reference.values()]).T
     return dict(zip(("mean", "σ", "DEL"), tension / wanted - 1, strict=True)) | out
 

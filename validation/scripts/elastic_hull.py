@@ -154,7 +154,7 @@ def distribution() -> pd.DataFrame:
     hydro = with_members(total, inertia_elements(members, model.density, model.gravity))
     one_body = replace(model, hydro=hydro, hull=replace(model.hull, members=members))
     anchors = (column[-1].start for column in columns.values())
-    bodies = tuple(map(PotentialBody, anchors, parts))
+    bodies = tuple(map(PotentialBody, anchors, parts, strict=True))
     separate = replace(one_body, hull=replace(one_body.hull, bodies=bodies))
     errors = {}
     for height, period, heading in SEAS:

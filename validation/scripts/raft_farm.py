@@ -55,7 +55,7 @@ def comparison(folder: Path) -> dict[str, np.ndarray]:
     file = read_moordyn(folder / "shared_mooring_volturnus.dat")
     mooring = replace(moordyn_mooring(file, gravity=9.81, floater_origin=ORIGINS), dynamics=None)
     position = farm_equilibrium(("T1", "T2"), systems, mooring)
-    alone = list(map(position.alone, position.names, systems))
+    alone = list(map(position.alone, position.names, systems, strict=True))
     modes = farm_modes(position, systems, [natural_modes(*each) for each in alone])
     raft = json.loads((folder / "VolturnUS-S_farm_results.json").read_text())
     pitch = [raft[k]["pitch_avg"] for k in "01"]

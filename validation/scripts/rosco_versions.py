@@ -6,7 +6,7 @@ with the file that fowtio converts for it. The table has the largest errors over
 
 Without arguments, only the installed ROSCO is compared. Each version takes about half a minute.
 
-pip install --no-deps --target rosco29 rosco==2.9.5
+pip install --no-deps --python-version 3.12 --target rosco29 rosco==2.9.5
 python -m validation.scripts.rosco_versions 2.9=rosco29/rosco/lib/libdiscon.so
 """
 

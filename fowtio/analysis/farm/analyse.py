@@ -153,7 +153,7 @@ def _farm_point(
         previous = positions[-1] if positions else None
         position = farm_equilibrium(farm.names, systems, mooring, start=previous)
         positions.append(position)
-        return list(map(position.alone, farm.names, systems))
+        return list(map(position.alone, farm.names, systems, strict=True))
 
     # This calls `balance` in its iteration, so the last of the `positions` is the final one.
     points = coupled_points(models, local_cases, settings, balance)

@@ -84,7 +84,7 @@ def green_function(**table: Any) -> Any:
             copy_path(file, Path(private, file.name))
         try:
             function = cpt.Delhommeau(tabulation_cache_dir=private, **table)
-        except (zipfile.BadZipFile, zlib.error):
+        except zipfile.BadZipFile, zlib.error:
             for file in Path(private).iterdir():
                 remove_file(file.parent, file.name)
             function = cpt.Delhommeau(tabulation_cache_dir=private, **table)

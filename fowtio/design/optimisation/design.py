@@ -332,7 +332,7 @@ def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
         if not can_batch(new[0].model, case, new[0].settings):
             return
         results = analyse_designs([design.model for design in new], case, new[0].settings)
-    except (ValueError, FowtioError):  # bisection isolates the designs without a solution
+    except ValueError, FowtioError:  # bisection isolates the designs without a solution
         analyse_together(new[::2], case)
         analyse_together(new[1::2], case)
         return

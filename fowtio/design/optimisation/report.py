@@ -77,7 +77,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         lead, summary = [], [*summary, searches, " ".join([OF_THESIS, *lead])]
     else:
         outcomes = [outcome_statement(result, findings, name) for name in result.stages]
-        lead = list(map("{} {}".format, lead, outcomes))
+        lead = list(map("{} {}".format, lead, outcomes, strict=True))
         for name, shown in findings.shown.items():
             directions = shown.loads.directions.statement(shown.loads.loads.all_cases)
             summary += [_verdict_table(name, shown), directions, next_steps(shown.loads)]

@@ -133,7 +133,7 @@ def dimension_cells(designs: np.ndarray, dimensions: Mapping[str, str]) -> Cells
     names = labels if len(set(labels)) == len(labels) else list(dimensions)
     # Walls and chains are given in metres, but matter to a tenth of a millimetre.
     decimals = np.where(np.abs(designs).max(axis=0) < 1, 4, 2)
-    headings = map("{} [{}:.{}f]".format, names, dimensions.values(), decimals)
+    headings = map("{} [{}:.{}f]".format, names, dimensions.values(), decimals, strict=True)
     return dict(zip(headings, designs.T, strict=True))
 
 

@@ -158,6 +158,13 @@ class Estimates:
         evaluator = self._evaluator
         grids = (margins.omega for margins in reference.margins)
         by_wind = list(
-            map(retuned_margin, evaluator.points, evaluator.loops, grids, reference.drag_damping)
+            map(
+                retuned_margin,
+                evaluator.points,
+                evaluator.loops,
+                grids,
+                reference.drag_damping,
+                strict=True,
+            )
         )
         return cache(lambda x: np.array([margin(self._controller(x)) for margin in by_wind]))

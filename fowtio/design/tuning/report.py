@@ -358,7 +358,9 @@ def _nyquist_chart(trials: dict[str, Trial], margin: float) -> Chart:
     x = Axis(low=_NYQUIST.low, high=_NYQUIST.high, label="Real part [-]")
     panels = []
     for label, trial in trials.items():
-        curves = map(curve, range(len(trial.margins)), trial.wind_speeds, trial.margins)
+        curves = map(
+            curve, range(len(trial.margins)), trial.wind_speeds, trial.margins, strict=True
+        )
         title = f"{label}, imaginary part [-]"
         panels.append(
             single_panel(

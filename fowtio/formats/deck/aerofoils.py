@@ -100,7 +100,7 @@ def _polar_numbers(path: Path, rows: dict[int, str], columns: tuple[int, ...]) -
         try:
             cells = tokens(usual_form(text))
             values.append([number(cells[k]) for k in columns])
-        except (ValueError, IndexError):
+        except ValueError, IndexError:
             raise FormatError(path, line, expected="angle, lift and drag", found=text) from None
     return np.array(values)
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from itertools import takewhile
 from pathlib import Path
-from typing import Literal, NamedTuple, TypeVar
+from typing import Literal, NamedTuple
 
 import numpy as np
 
@@ -45,7 +45,6 @@ _COSINES = "COSMID COSM11 COSM12 COSM13 COSM21 COSM22 COSM23 COSM31 COSM32 COSM3
 _LOCKED = "ItfTDXss ItfTDYss ItfTDZss ItfRDXss ItfRDYss ItfRDZss"
 _CANTILEVER = 1
 _HINGES: dict[int, Literal["universal", "pin", "ball"]] = {2: "universal", 3: "pin", 4: "ball"}
-_Row = TypeVar("_Row")
 _MOST_MODES = 30  # higher modes respond statically, which the section loads include anyway
 _NO_SHEAR = 1e6  # factor on the shear stiffness that makes an Euler-Bernoulli beam
 
@@ -336,7 +335,7 @@ def _labels(table: InputTable, key: str) -> list[int]:
     return labels
 
 
-def _look_up(rows: dict[int, _Row], label: int, key: str, deck: InputFile, line: int) -> _Row:
+def _look_up[Row](rows: dict[int, Row], label: int, key: str, deck: InputFile, line: int) -> Row:
     if label not in rows:
         raise FormatError(deck.path, line, f"a {key} that its table defines", str(label))
     return rows[label]

@@ -135,7 +135,7 @@ def common_grid(
     path: str | Path, grids: Sequence[tuple[np.ndarray, np.ndarray]]
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the headings and frequencies that structures share, or raise FormatError."""
-    if not all(all(map(np.array_equal, grid, grids[0])) for grid in grids):
+    if not all(all(map(np.array_equal, grid, grids[0], strict=True)) for grid in grids):
         expected = "structures with the same headings and frequencies"
         raise FormatError(path, None, expected, "different ones", "Choose one structure")
     return grids[0]

@@ -141,7 +141,7 @@ def _number(path: Path, text: Any) -> float:
         return float(text)
     try:
         return number(text)
-    except (ValueError, AttributeError, TypeError):
+    except ValueError, AttributeError, TypeError:
         raise FormatError(path, expected="a number", found=reprlib.repr(text).strip("'")) from None
 
 
@@ -176,7 +176,7 @@ def _matrix(path: Path, tree: YamlMapping, key: str, shape: tuple[int | None, in
         )
     try:
         return finite([[number(mark_missing(v).strip()) for v in row] for row in rows])
-    except (ValueError, AttributeError, TypeError):
+    except ValueError, AttributeError, TypeError:
         raise FormatError(
             path, expected=f"numbers under {key.split(',')[0]}", found="others"
         ) from None

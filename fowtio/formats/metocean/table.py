@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from pathlib import Path
-from typing import TypeAlias
 
 from fowtio.errors import FormatError
 from fowtio.formats.bounded import load_dataset
@@ -22,7 +21,7 @@ from fowtio.formats.tables.table import CellTable, read_table
 from fowtio.formats.units import is_unit
 from fowtio.lazy import pd
 
-TableWithUnits: TypeAlias = "tuple[pd.DataFrame, dict[str, str]]"
+type TableWithUnits = tuple[pd.DataFrame, dict[str, str]]
 _NETCDF = (b"CDF", b"\x89HDF")
 
 

@@ -11,7 +11,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -100,7 +100,6 @@ _WATER = ("waterkin", "wavekin")
 _DEPTH = ("wtrdpth", "depth", "waterdepth")
 _SEABED = ("seafloorfile", "bathymetryfile")
 _POINT_PREFIX = re.compile(r"^(C|CON|P|POINT)(?=\d)")  # before the number of a point, as in P3
-LineType = TypeVar("LineType")
 
 
 class LineEnds(NamedTuple):
@@ -621,7 +620,7 @@ def _axial_dynamics(
     }
 
 
-def _line(
+def _line[LineType](
     file: MooringFile, i: int, row: list[str], types: Mapping[str, LineType], points: Points
 ) -> tuple[int, int, tuple[np.ndarray, np.ndarray], float, LineType]:
     """Return the points at both ends of a line, its tangents at rods, its length and its type.

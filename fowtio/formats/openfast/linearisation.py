@@ -250,7 +250,7 @@ def _header(path: Path, lines: list[str], label: str) -> float:
             text = line.strip()[len(label) :].split()
             try:
                 return number(text[0])
-            except (ValueError, IndexError):
+            except ValueError, IndexError:
                 raise FormatError(
                     path, i, expected=f"a number after '{label}'", found=line
                 ) from None

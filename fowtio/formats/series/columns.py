@@ -128,7 +128,9 @@ def columns_of(table: CellTable, *, small: bool = False) -> Columns:
     """Return the columns of numbers in a table; `small` is that of `CellTable.decimals`."""
     if not table.lines:
         raise table.error(None, "rows below the headings", "only comments")
-    names, units = map(list, zip(*map(_with_unit, table.names, table.units), strict=True))
+    names, units = map(
+        list, zip(*map(_with_unit, table.names, table.units, strict=True), strict=True)
+    )
     omitted = []
     if (values := table.plain_numbers()) is not None:
         numeric: Sequence[int] = range(len(names))

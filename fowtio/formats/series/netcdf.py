@@ -66,7 +66,7 @@ def _is_netcdf(path: Path, head: bytes) -> bool:
     try:
         with h5py.File(path) as file:
             content = file.attrs.get("content", b"")
-    except (OSError, RuntimeError, KeyError):
+    except OSError, RuntimeError, KeyError:
         return False
     return (content.decode("latin-1") if isinstance(content, bytes) else str(content)) == _CONTENT
 

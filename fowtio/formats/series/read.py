@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import TypeAlias
 
 from fowtio.formats.by_products import refuse_summary
 from fowtio.formats.format import read_head
@@ -19,7 +18,7 @@ from fowtio.formats.series.table import SERIES_CSV, table_series
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.lazy import pd
 
-SeriesSource: TypeAlias = "str | Path | pd.DataFrame | TimeSeries"
+type SeriesSource = str | Path | pd.DataFrame | TimeSeries
 SERIES_FORMATS = (HAWC2, BLADED, OPENFAST_OUT, SERIES_NETCDF, SERIES_CSV)
 
 

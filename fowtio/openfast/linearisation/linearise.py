@@ -399,7 +399,7 @@ def _stored(folder: Path) -> dict[str, Any]:
     try:
         result = json.loads((folder / _RESULT).read_text(encoding="utf-8"))
         return result if all((folder / n).is_file() for n in (MAIN, *result["files"])) else {}
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return {}
 
 

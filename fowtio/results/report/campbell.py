@@ -87,7 +87,7 @@ class Campbell:
 
     def tables(self, max_frequency: float = np.inf) -> list[Table]:
         """Return tables of frequency, damping and MAC, with one column per operating point."""
-        points = list(map(condition_label, self.wind_speed, self.rotor_speed))
+        points = list(map(condition_label, self.wind_speed, self.rotor_speed, strict=True))
         row_of_mode = _below(self, max_frequency)
         has_gaps = bool(np.isnan(self.frequency_hz[list(row_of_mode.values())]).any())
         note = "A dash marks a mode that does not oscillate or was not found." if has_gaps else ""

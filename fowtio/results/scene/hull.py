@@ -104,7 +104,7 @@ def _meshes(coefficients: Path) -> Iterator[Path]:
         try:
             if path.is_file() and is_mesh(path):
                 yield path
-        except (FormatError, OSError):
+        except FormatError, OSError:
             continue
 
 

@@ -112,11 +112,11 @@ class _Formulas:
             if len(formula) > _LONGEST:
                 raise _FormulaError(f"has more than {_LONGEST} characters; name a part of it")
             value = self._value(ast.parse(formula.strip()[1:].strip(), mode="eval").body)
-        except (SyntaxError, TypeError, RecursionError):
+        except SyntaxError, TypeError, RecursionError:
             fault = f"cannot be read; {_ALLOWED}"
         except OverflowError:
             fault = f"gives a number above {_LARGEST:g}"
-        except (ZeroDivisionError, ValueError):
+        except ZeroDivisionError, ValueError:
             fault = "divides by zero, or takes the root of a negative number"
         except _FormulaError as error:
             fault = str(error)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import MISSING, dataclass, field, fields, replace
 from inspect import signature
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.formats.openfast.input import (
@@ -31,7 +31,6 @@ from fowtio.resources import case_folder
 from fowtio.study.schemas.kinds import Kind, number
 from model.names import nearest
 
-T = TypeVar("T")
 _Line = tuple[int, list[str]]  # its number and its cells
 REQUIRED = object()
 _DASHES = (["-"], ["–"])  # between a name and its description
@@ -204,12 +203,12 @@ class Contents:
         if self.problems:
             raise CaseError(self.problems)
 
-    def make(self, kind: Callable[..., T], **further: Any) -> T:
+    def make[T](self, kind: Callable[..., T], **further: Any) -> T:
         """Dataclass whose fields are the values of the same keys and those given here."""
         names = signature(kind).parameters.keys() & self.values.keys() - further.keys()
         return kind(**{name: self.values[name] for name in names}, **further)
 
-    def rows(self, key: str, make: Callable[..., T]) -> tuple[T, ...]:
+    def rows[T](self, key: str, make: Callable[..., T]) -> tuple[T, ...]:
         """Return `make(**row)` for each row of the table `key`, without the rows that raise.
 
         Their errors are noted as problems, headed by the row's first cell.

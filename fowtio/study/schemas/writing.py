@@ -196,4 +196,4 @@ def _table(table: TableSchema, rows: Sequence[Mapping[str, Any]]) -> list[str]:
     cells = [[c.name for c in columns], [f"({c.kind.unit or '-'})" for c in columns]]
     cells += [[_written(c, row.get(c.key), "-", quote=False) for c in columns] for row in rows]
     widths = [max(len(row[k]) for row in cells) + 2 for k in range(len(columns))]
-    return ["".join(map(str.ljust, row, widths)).rstrip() for row in cells]
+    return ["".join(map(str.ljust, row, widths, strict=True)).rstrip() for row in cells]

@@ -128,7 +128,7 @@ class ControlledRotor:
         """
         known = self.estimator_performance or self.performance
         axes = known.tip_speed_ratio, known.pitch
-        grid = uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
+        grid = uniform_grid(known, tuple(map(_even_cells, axes, _CELLS, strict=True)))
         return coefficient_table(
             grid, scipy.interpolate.RegularGridInterpolator(axes, known.power)(np.ix_(*grid))
         )

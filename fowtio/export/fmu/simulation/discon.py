@@ -12,6 +12,7 @@ import ctypes
 import locale
 import os
 import sys
+import sysconfig
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
@@ -182,8 +183,9 @@ def given_or_rosco(library: str | Path | None) -> NativeLibrary:
     path = installed_rosco()
     if path is None:
         raise ModelError(
-            "ROSCO is not installed: run pip install --no-deps rosco==2.10.6, or name the "
-            "controller's library with --library"
+            "ROSCO is not installed: run pip install --no-deps --python-version 3.13 --target"
+            f' "{sysconfig.get_path("platlib")}" rosco==2.10.6, or name the controller\'s library'
+            " with --library"
         )
     return NativeLibrary(path, "installed package rosco")
 

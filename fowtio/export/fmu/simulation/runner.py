@@ -355,7 +355,7 @@ class Runner:
                 set_integer([variable.valueReference], [int(value)])
             else:
                 raise OverflowError
-        except (FMICallException, OverflowError):
+        except FMICallException, OverflowError:
             kind = "whole number" if variable.variability == "discrete" else "number"
             limits = f"from {variable.min or '-inf'} to {variable.max or 'inf'}"
             unit = f" {variable.unit}" if variable.unit not in (None, "1") else ""

@@ -290,7 +290,7 @@ class _File:
             return condition
         try:  # the code comes from fowtio's tables; text from a deck is never evaluated
             return bool(eval(compiled(condition), {"__builtins__": {}}, _Scope(self, item)))
-        except (TypeError, ValueError, ZeroDivisionError):  # such as text in place of a number
+        except TypeError, ValueError, ZeroDivisionError:  # such as text in place of a number
             return undecided
 
     def entries(self) -> Iterator[Entry]:
