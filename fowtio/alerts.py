@@ -54,9 +54,7 @@ _CONSEQUENCES = {
     "blade_stall": "light_damping",
     "undamped": "light_damping unresolved_resonance",
     "offset": "large_motion",
-    "large_motion": (
-        "air_gap slack_line taut_line stiffening rare_offsets line_shape fixed_line_shape"
-    ),
+    "large_motion": "air_gap slack_line taut_line line_shape",
 }
 
 

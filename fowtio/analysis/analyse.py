@@ -8,6 +8,7 @@
 4. The equations of motion are solved, while drag and moorings are linearised statistically.
 5. The grid gains frequencies until it resolves the spectra of the channels (`refinement`).
 6. These spectra give the statistics (`solved`).
+7. Beyond the linear range, nonlinear records replace the statistics that it affects (`correction`).
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from fowtio.analysis.batches import Batch, batches
+from fowtio.analysis.correction import corrected
 from fowtio.analysis.excitation import batch_excitation
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
@@ -26,17 +28,15 @@ from fowtio.analysis.locked_rotors import (
 )
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.point_system import with_rotor
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.analysis.solved import SolvedBatch
 from fowtio.progress import log
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
-from model.system.assemble import System
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response, solve
-from model.system.undamped import finite_duration_damping
 
 
 def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
@@ -90,7 +90,7 @@ def iter_results(
                 for result in solve_accurately(solve_batch, locked_batch)
             )
             results = covering_locked_rotors(results, locked_results, original_of_locked, observe)
-        yield from results
+        yield from map(corrected, results)
         solved += len(batch.cases)
 
 
@@ -119,26 +119,3 @@ def point_response(
     """
     system = with_rotor(model, point, rotor)
     return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)
-
-
-def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | None) -> System:
-    """Return the equations of motion of an operating point, ready to be solved.
-
-    If the rotor was simulated in closed loop on the moving floater (`rotor`), its linearised
-    response replaces that with a fixed hub. Moored motions without damping get `added_damping`.
-    """
-    system = point.system
-    if rotor is not None:
-        assert point.controlled is not None
-        # The simulation on the moving floater corrects the means that a fixed hub gave.
-        change = rotor.signals.mean - point.controlled.means
-        system = replace(system, rotor=replace(rotor.response, mean_change=change))
-    if damping := added_damping(model, point):
-        system = replace(system, parts=(*system.parts, widen(damping, system.dofs)))
-    return system
-
-
-def added_damping(model: Model, point: OperatingPoint) -> ConstantMatrices | None:
-    """Return the damping of moored motions that have none; see `model.system.undamped`."""
-    drag = model.options.drag_model != "none"
-    return finite_duration_damping(point.system, point.mean, lambda: point.modes, drag=drag)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from typing import Self
 
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase, point_label
 from fowtio.analysis.model import Model
@@ -45,6 +46,11 @@ class OperatingPoints:
         for case in self.cases:
             groups.setdefault(points[case.operation], []).append(case)
         return groups
+
+    @property
+    def linear(self) -> Self:
+        """The same points, whose load cases are not corrected by nonlinear records."""
+        return replace(self, settings=self.settings.linear)
 
     @property
     def mooring_states(self) -> list[MooringState]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 import numpy as np
 
@@ -28,6 +29,52 @@ from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
 
 
+class Nonlinearity(NamedTuple):
+    """An effect that takes a load case beyond the linear range; see `linear_range`.
+
+    Attributes
+    ----------
+    kind, cause : str
+        Its name, and a clause that describes it.
+    channels : tuple of str
+        Those whose linear statistics it makes wrong.
+    size : float
+        It orders the load cases with this kind of effect.
+    obstacle : str
+        A clause that tells why nonlinear records cannot correct it, or else nothing.
+    """
+
+    kind: str
+    cause: str
+    channels: tuple[str, ...]
+    size: float
+    obstacle: str = ""
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Correction:
+    """The nonlinear records from which some statistics of a load case come.
+
+    Attributes
+    ----------
+    effects : tuple of Nonlinearity
+        Why they were needed.
+    channels : tuple of str
+        The corrected channels and resultants. Their statistics have standard errors.
+    duration : float
+        Of all records together [s].
+    linear : Statistics
+        Of all channels and resultants, before the correction.
+    """
+
+    effects: tuple[Nonlinearity, ...]
+    channels: tuple[str, ...]
+    duration: float
+    linear: Statistics
+
+    __repr__ = brief_repr
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class LoadCaseResult:
     """The result of one load case, which depends only on `model`, `case` and `settings`.
@@ -46,6 +93,10 @@ class LoadCaseResult:
         The peaks at which the grid has further frequencies, and those that it still misses.
     rotor : RotorSimulation or None
         None without a controller, and in a steady wind in which the tangent of the rotor holds.
+    correction : Correction or None
+        None if all statistics are linear. Transfer functions and spectra always are.
+    known_nonlinearities : tuple of Nonlinearity, or None
+        The effects that the statistics still lack, if the analysis has looked for them.
     known_spectra : (c, n) array or None
         The `fixed_frame_spectra`, if the analysis has computed them.
     known_alerts : tuple of Alert, or None
@@ -62,6 +113,8 @@ class LoadCaseResult:
     refined_peaks: tuple[Peak, ...] = ()
     unresolved_peaks: tuple[Peak, ...] = ()
     rotor: RotorSimulation | None = None
+    correction: Correction | None = None
+    known_nonlinearities: tuple[Nonlinearity, ...] | None = None
     known_spectra: np.ndarray | None = None
     known_alerts: tuple[Alert, ...] | None = None
 
@@ -106,7 +159,7 @@ class LoadCaseResult:
         names = self.channels.names
         linear = integration_weights(self.omega) @ (from_waves + from_wind)
         is_simulated = np.isin(names, ROTOR_CHANNELS) & (linear > 0)
-        variance = self.all_statistics.select(names).std ** 2
+        variance = self.linear_statistics.select(names).std ** 2
         factor = np.divide(variance, linear, out=np.ones(len(names)), where=is_simulated)
         return factor * from_waves, factor * from_wind
 
@@ -115,6 +168,11 @@ class LoadCaseResult:
         """Statistics (c,) of the channels."""
         every = self.all_statistics
         return every.select([name for name in every.names if name not in every.cross_moments])
+
+    @property
+    def linear_statistics(self) -> Statistics:
+        """The `all_statistics` that belong to the spectra, without any `correction`."""
+        return self.correction.linear if self.correction else self.all_statistics
 
     @cached_property
     def resultants(self) -> Statistics:

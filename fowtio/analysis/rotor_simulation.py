@@ -90,7 +90,7 @@ class RotorSimulator:
         sea = self.reference_sea(seas)
         if sea is None:
             return self.simulate(seas)
-        key = sea.significant_height, sea.peak_period, self.settings
+        key = sea.significant_height, sea.peak_period, self.settings.linear
         if key not in self.point.simulations:
             self.point.simulations[key] = read_only(self.simulate([sea]))
         return self.point.simulations[key]
@@ -190,7 +190,7 @@ class RotorSimulator:
     def _key(self, *inputs: object) -> str | None:
         drag = self.model.options.drag_model
         return self.point.key and content_key(
-            self.point.key, drag, self.omega, self.settings, inputs
+            self.point.key, drag, self.omega, self.settings.linear, inputs
         )
 
     @property

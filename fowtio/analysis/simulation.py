@@ -7,15 +7,15 @@ controller, large rotations and blade elements add their residuals; see `harmoni
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
 
-from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.equations import hydro_loads
 from fowtio.analysis.load_case import case_label
+from fowtio.analysis.point_system import with_rotor
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.simulated import field_bytes, sampled_wind, turbine_residuals
 from fowtio.capacity import require_capacity
@@ -34,7 +34,7 @@ from model.dynamics.harmonic_balance import (
     PeriodicResponse,
     solve_periodic,
 )
-from model.dynamics.periodic_record import PeriodicRecord
+from model.dynamics.periodic_record import FORCE_STEP, PeriodicRecord
 from model.environment.wind_field import WindField
 from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
 from model.hydro.forces import EulerYawSpring, SecondOrderInRecord, SecondOrderWaves
@@ -46,7 +46,6 @@ from model.loads.channels import (
     channel_transfer,
     join_outputs,
 )
-from model.loads.resultants import components
 from model.loads.tower_forces import tower_forces
 from model.mooring.line_force import DynamicMooring
 from model.mooring.yaw_moment import SecondOrderYaw
@@ -64,7 +63,6 @@ from model.turbine.structure.channels import turning_channels
 SHORTEST_PERIOD = 200.0  # s at full scale; shorter records do not resolve the wave spectrum
 _TRANSITION = 100.0  # s at full scale, from the end of given waves to their beginning
 _LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
-_EXTREMES_STEP = 0.05  # s at full scale; it misses a peak of the first tower mode by 0.3 %
 _GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
 # The growth of the peak memory, as measured for the OC4 semisubmersible and rounded down
 _BYTES_PER_HARMONIC = 7e3
@@ -110,6 +108,9 @@ class Realisation:
     lead_in : mapping of str to (instants,) array, optional
         Platform channels at the first instants, about their means at the others [m, rad]. The
         platform starts in the state from which it follows them best.
+    linear_blades : bool
+        Whether the blade loads are linear in a random wind, up to 2 Hz. This is several times
+        faster, and excludes stall. Thrust, torque and controller remain nonlinear.
     """
 
     count: int
@@ -124,6 +125,7 @@ class Realisation:
     azimuth: np.ndarray | None = None
     release: Mapping[str, float] | None = None
     lead_in: Mapping[str, np.ndarray] | None = None
+    linear_blades: bool = False
 
 
 def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
@@ -353,6 +355,8 @@ def _nyquist_frequency(result: LoadCaseResult, given: Realisation) -> float:
     if given.release:
         # The force that displaces the platform must end within a fraction of the tower's period.
         return of_shortest_step
+    if given.linear_blades:
+        return min(result.response.excitation.omega[-1], np.pi / FORCE_STEP / time_scale)
     in_wind_field = result.point.system.linear_turbine.turbulence and given.rotor_wind is None
     if in_wind_field and result.point.operation.parked is None:
         # Turning blades pass tower and eddies so quickly that a longer step would alias the loads.
@@ -401,7 +405,7 @@ def _wind(
     # `of_turbine` converts the static equilibrium to the turbine's own degrees of freedom.
     base = point.system.of_turbine @ point.mean.offset
     position = reindex(base, point.system.dofs, turbine.dofs)
-    if given.rotor_wind is None:
+    if given.rotor_wind is None and not given.linear_blades:
         sampled = sampled_wind(turbine, position, record, azimuth, given.field, given.start, rng)
         if sampled:
             return sampled
@@ -521,14 +525,3 @@ def _channels(
     amplitudes[0] = 2 * linearised.mean + linearised.position @ shift
     nonlinear = np.transpose(list(solved.channels.values()))
     return amplitudes + reindex(nonlinear, tuple(solved.channels), outputs.names)
-
-
-def simulated_extremes(result: LoadCaseResult, names: Sequence[str], seed: int) -> np.ndarray:
-    """Return minima and maxima (2, channels) in one record of the duration of the extremes."""
-    step = _EXTREMES_STEP * result.model.time_scale
-    given = Realisation(count=round(result.settings.duration / step), step=step, seed=seed)
-    series = simulate_channels(result, given)
-    for name in result.all_statistics.cross_moments:  # a resultant is the magnitude of two channels
-        x, y = (series.get(part, 0.0) for part in components(name))
-        series[name] = np.hypot(x, y)
-    return np.transpose([(series[name].min(), series[name].max()) for name in names])

@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.analysis.analyse import solve_batch
 from fowtio.analysis.batches import Batch
+from fowtio.analysis.correction import corrected
 from fowtio.analysis.excitation import case_excitation, wave_drift
 from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.model import Model
@@ -47,7 +48,7 @@ def analyse_variant(
         rotor=reference.rotor,
         peaks=reference.refined_peaks,
     )
-    return next(solve_accurately(_solve_with_borrowed_rotor, batch))
+    return corrected(next(solve_accurately(_solve_with_borrowed_rotor, batch)))
 
 
 def _solve_with_borrowed_rotor(batch: Batch) -> SolvedBatch:
@@ -90,7 +91,7 @@ def analyse_designs(
 
     outputs = stack_outputs([point.outputs for point in points])
     design_statistics = statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
-    return [
+    linear = [
         LoadCaseResult(
             model=model,
             case=case,
@@ -101,6 +102,7 @@ def analyse_designs(
         )
         for k, (model, point) in enumerate(zip(models, points, strict=True))
     ]
+    return list(map(corrected, linear))
 
 
 def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:

@@ -64,7 +64,7 @@ def shutdown_loads(
     """
     if not is_aeroelastic(model, cases[0].operation):
         raise ModelError("a shutdown needs the blade model, from blade data or a generic rotor")
-    (before,) = analyse(model, [replace(cases[0], shutdown=None)], settings)
+    (before,) = analyse(model, [replace(cases[0], shutdown=None)], settings.linear)
     model_alerts = event_alerts(before)
     require_plausible(model_alerts)
     # The other warnings concern stationary statistics, which are not used.

@@ -275,7 +275,9 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
         # Load cases for ultimate loads also keep the values of all channels at the extremes of
         # each, as an envelope over the positions of a locked rotor.
         if result.case.safety or is_extrapolated(result.case):
-            candidates = locked_loads.pop(result.case, None) or [contemporaneous_loads(result)]
+            candidates = locked_loads.pop(result.case, [])
+            if result.correction or not candidates:  # the locked rotors are linear
+                candidates = [contemporaneous_loads(result)]
             row = replace(row, contemporaneous=reduce(Contemporaneous.envelope_with, candidates))
         yield result.case, row
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert, concerning, require_plausible
+from fowtio.alerts import ERROR, WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, named_case
@@ -38,19 +38,18 @@ _SAME_WIND = 0.02  # relative difference between the mean wind speeds of field a
 _SCATTER_CHANNELS = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed")
 _NOISE = 1e-6  # in SI units; a smaller standard deviation is due to rounding
 # These alerts concern the statistics of `run`; a record has the forces that they lack.
-_OF_LINEAR_STATISTICS = ("taut_line", "stiffening", "line_shape", "non_gaussian")
+_OF_LINEAR_STATISTICS = ("taut_line", "line_shape", "large_motion")
 _INSTABILITIES = ("unstable", "edgewise")
 HUB_WIND = "Wind1VelX"
 _INPUT_UNITS = {WAVE: "m", ROTOR_WIND: "m/s", HUB_WIND: "m/s"}
 
 
 def analysed_case(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
-    """Return the analysis of one load case, by default the first of the study."""
+    """Return the linear analysis of one load case, by default the first of the study."""
     if not isinstance(case, LoadCase):
         cases = model.source.load_cases if model.source else ()
         case = named_case(cases, cases[0].name if cases and case is None else str(case))
-    settings = model.settings
-    return solve_cases(assemble_model(model, [case], settings))[0]
+    return solve_cases(assemble_model(model, [case], model.settings.linear))[0]
 
 
 def simulated_series(
@@ -240,7 +239,7 @@ def write_simulation_of(
         raise ModelError("\n".join(map(str, (error, *instabilities)))) from None
     step = series.time[1] - series.time[0]
     duration = len(series.time) * step
-    alerts = tuple(alert for alert in alerts if alert.code not in _OF_LINEAR_STATISTICS)
+    alerts = tuple(a for a in alerts if a.code not in _OF_LINEAR_STATISTICS or a.severity == ERROR)
     alerts += tuple(_record_alerts(result, step, duration))
 
     # The files of given waves have another name, because the waves may be those of a simulation.

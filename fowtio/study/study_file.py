@@ -590,11 +590,17 @@ SETTINGS = defaults_of(
         _COUNTS["wind_grid"],
         "points along each side of the wind field; by default 33, and 17 in fowtio openfast",
     ),
-    Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
+    Value("Seed", "seed", _COUNTS["seed"], "random seed of the simulated records"),
     Value(
         "Duration", "duration", number("s", above=0), "reference period of the expected extremes"
     ),
     Value("AllLockedRotors", "all_locked_rotors", FLAG, "also for load cases with Safety 0"),
+    Value(
+        "NonlinearRecords",
+        "nonlinear_records",
+        FLAG,
+        "correct the statistics of taut lines and large motions",
+    ),
     Value("DELMethod", "del_method", choice(DEL_METHODS), "method of damage-equivalent loads"),
 )
 _EXTRAS = defaults_of(

@@ -30,7 +30,6 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.lazy import pd
 from fowtio.progress import log
 from fowtio.results.checks import loads_alerts
-from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.validation.bands import band_errors
@@ -106,6 +105,7 @@ from fowtio.validation.uncertainty import (
 )
 from fowtio.validation.wave_grid import with_wave_grid_check
 from model.loads.fatigue import wohler_exponents
+from model.loads.rainflow import rainflow_del
 from model.system.assemble import Modes
 from model.timeseries.errors import WHOLE_BAND, amplitude_error, log_error, peak, seen_by_record
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
@@ -166,7 +166,7 @@ def validate_reference(
     if sources and not is_table:
         operating_points = with_recorded_loads(operating_points, reference, sources)
     with_standard_errors = replace(
-        operating_points, settings=replace(operating_points.settings, standard_errors=True)
+        operating_points, settings=replace(operating_points.settings.linear, standard_errors=True)
     )
     (prediction,) = solve_cases(with_standard_errors, [operating_points.named_case(reference.case)])
 

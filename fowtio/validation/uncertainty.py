@@ -19,7 +19,6 @@ import numpy as np
 import scipy
 
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.results.rainflow import rainflow_del
 from fowtio.validation.criteria import SMALL_MEAN
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import FIELD
@@ -29,6 +28,7 @@ from model.catalogue import Location, located_at
 from model.dynamics.dofs import reindex
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.fatigue import wohler_exponents
+from model.loads.rainflow import rainflow_del
 from model.loads.statistics import ESTIMATES, Statistics
 from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import NORMAL_WIDTH, half_width, log_standard_error, ratio

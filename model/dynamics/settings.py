@@ -51,7 +51,7 @@ class Settings:
     standard_errors : bool
         Whether the sampling errors of all statistics are estimated. They are otherwise NaN.
     seed : int
-        Seed of the random phases of these records.
+        Seed of the random phases of these records, and of the `nonlinear_records`.
     wind_grid : int, optional
         Number of points along each side of the turbulent wind field. By default the model has 33,
         at which its DELs have converged, and the TurbSim runs of `fowtio openfast` have 17. A
@@ -64,6 +64,9 @@ class Settings:
     all_locked_rotors : bool
         The extremes of a parked rotor in turbulence cover several locked positions. This gives them
         also to load cases with a safety factor of 0, which count for fatigue only.
+    nonlinear_records : bool
+        Whether nonlinear records correct the statistics of a load case in which a line becomes
+        taut or changes its shape, or the motions are large. Otherwise it gets a warning.
     line_frequencies : str
         Dynamic mooring lines are solved at "all" frequencies of the grid. With "auto", they are
         interpolated from fewer, unless the estimated error of a tension is too large.
@@ -92,6 +95,7 @@ class Settings:
     duration: float = 3600.0
     del_method: str = "rainflow"
     all_locked_rotors: bool = False
+    nonlinear_records: bool = True
     line_frequencies: str = "auto"
 
     def __post_init__(self) -> None:
@@ -103,6 +107,11 @@ class Settings:
     def rainflow(self) -> bool:
         """Whether DELs are rainflow counts."""
         return self.del_method == "rainflow"
+
+    @property
+    def linear(self) -> Settings:
+        """These settings without `nonlinear_records`."""
+        return replace(self, nonlinear_records=False)
 
     @property
     def resolved_lines(self) -> bool:

@@ -17,7 +17,6 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.verdict.results import LifetimeLoads
-from fowtio.results.rainflow import rainflow_del
 from model.catalogue import STEEL_EXPONENT
 from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import (
@@ -27,6 +26,7 @@ from model.loads.fatigue import (
     stress_moments,
 )
 from model.loads.lifetime import combined
+from model.loads.rainflow import rainflow_del
 from model.loads.resultants import BASE_MOMENT, COMPONENTS
 from model.loads.synthesis import range_factor
 from validation.tools.gaussian import gaussian_histories

@@ -8,7 +8,6 @@ from itertools import repeat, zip_longest
 
 import numpy as np
 
-from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.excitation import batch_excitation, wave_drift
 from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, SAME_PEAK, common_grid, response_peaks
@@ -16,6 +15,7 @@ from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.locked_rotors import locked_rotors, of_each_blade
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, check_headings, coupled_points
+from fowtio.analysis.point_system import with_rotor
 from fowtio.analysis.refinement import require_convergence
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import rotor_simulations

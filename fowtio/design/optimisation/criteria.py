@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 
+from fowtio.analysis.linear_range import LARGE_ANGLE, LARGE_OFFSET
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.lifetime.directions import Directions
@@ -17,7 +18,7 @@ from fowtio.lifetime.verdict import bounds
 from fowtio.lifetime.verdict.bounds import at_worst, widened
 from fowtio.lifetime.verdict.deficits import DEFICITS
 from fowtio.lifetime.verdict.study import FatigueStudy
-from fowtio.results.checks.results import LARGE_ANGLE, LARGE_OFFSET, slack_ratios
+from fowtio.results.checks.results import slack_ratios
 from model.loads.resultants import HEEL, OFFSET
 from model.sizing.quantities import CRITERIA, LINEARITY, LIVES, OF_STATIONS, SLACK, STALL
 from model.turbine.structure.tower import TOWER_MODES

@@ -96,8 +96,8 @@ class HullFileDesigns(DesignModel):
 
     @cached_property
     def settings(self) -> Settings:
-        """The settings of the search, which has few wind records unless the study sets them."""
-        settings = self.study.settings
+        """The settings of the search: linear, with few wind records unless the study sets them."""
+        settings = self.study.settings.linear
         return replace(settings, realisations=settings.realisations or _SEARCH_RECORDS)
 
     @cached_property

@@ -78,9 +78,9 @@ class ParametricDesigns(DesignModel):
 
     @cached_property
     def settings(self) -> Settings:
-        """Settings with one frequency grid for all designs, so that they are solved as a batch."""
+        """Linear settings with one frequency grid, so that all designs are solved as a batch."""
         hertz = tuple(f for b in self.study.bands for f in np.geomspace(b.low, b.high, b.count))
-        return replace(self.study.settings, frequencies=hertz)
+        return replace(self.study.settings.linear, frequencies=hertz)
 
     def space(self, name: str) -> DesignSpace:
         """Return a space of the study. Dimensions that it does not vary follow the reference.

@@ -175,7 +175,7 @@ class Evaluator:
 def _solved(model: Model, case: LoadCase, observe: Observer | None) -> LoadCaseResult | str:
     """Return the result of a load case, or why it has none, as with very unstable gains."""
     try:
-        result = analyse(model, [case], model.settings)[0]
+        result = analyse(model, [case], model.settings.linear)[0]
     except ModelError as error:
         return str(error)
     if observe is not None:

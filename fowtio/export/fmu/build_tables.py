@@ -8,11 +8,11 @@ from itertools import compress, pairwise
 
 import numpy as np
 
-from fowtio.analysis.analyse import with_rotor
 from fowtio.analysis.excitation import batch_excitation
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.point_system import with_rotor
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.analysis.wind import turbulence_intensity, wind_grid

@@ -302,7 +302,7 @@ def _solved(
     solved, unsolved, unstable = [], [], []
     for case in cases:
         try:
-            (result,) = solve_cases(operating_points, [case])
+            (result,) = solve_cases(operating_points.linear, [case])
             if case in required:
                 result = with_resolved_loads(result)
         except FowtioError as error:

@@ -115,7 +115,7 @@ def state_space(
     operating_points = assemble_model(model, [case], fitting_settings(settings))
     operating_points = replace(operating_points, tangent_rotor=True)
     require_plausible(operating_point_alerts(operating_points), case.name)
-    (result,) = solve_cases(operating_points)
+    (result,) = solve_cases(operating_points.linear)
     result = with_resolved_loads(result, members=model.hull is not None)
     results = StudyResults.of(operating_points, [result])
     linear = _best_fit(results[0], headings, closed=loop == "closed")

@@ -17,8 +17,7 @@ from model.loads.extremes import peak_factor
 from model.loads.fatigue import stress_moments
 from model.loads.line_tension import STATIONS, tension_along
 from model.loads.resultants import OFFSET
-from model.loads.sections import anchor_tensions
-from model.loads.statistics import Statistics, statistics
+from model.loads.statistics import Statistics
 from model.mooring.dynamic import nonlinear_variance_factor
 from model.mooring.system import (
     MooringState,
@@ -30,6 +29,7 @@ from model.mooring.system import (
 from model.sizing.broken_line import steady_load
 from model.turbine.control.response import ROTOR_SIGNALS
 
+_TINY = 1e-30  # a spectral moment of a constant tension
 _CIRCLE = np.exp(1j * np.linspace(0, 2 * np.pi, 73))
 
 
@@ -136,7 +136,7 @@ def mooring_loads(result: LoadCaseResult, ropes: Sequence[int]) -> MooringLoads:
     has extremes. `ropes` are the indices of the lines that are fibre ropes.
     """
     restoring = result.response.restoring
-    ends = _end_tensions(result)
+    ends = _end_tensions(result.all_statistics)
     case = result.case
     assert restoring is not None
     # `restoring` has the mean position and the mean force of the moorings. The `load` is what
@@ -153,21 +153,11 @@ def mooring_loads(result: LoadCaseResult, ropes: Sequence[int]) -> MooringLoads:
     )
 
 
-def _end_tensions(result: LoadCaseResult) -> tuple[Statistics, Statistics]:
+def _end_tensions(channels: Statistics) -> tuple[Statistics, Statistics]:
     """Return the statistics of the tensions at the ends A and at the ends B."""
-    point = result.point
-    assert point.mean.mooring is not None
-    all_channels = result.all_statistics
     # The channel T[k] is the tension of line k at end B, and T_a[k] that at end A.
-    at_b = all_channels.select(located_at(all_channels.names, Location.FAIRLEAD))
-
-    if result.model.options.extras.anchor_tensions:
-        at_a = all_channels
-    else:  # the ends A are not among the channels of the result
-        outputs = anchor_tensions(point.system, point.mean.mooring, point.outputs)
-        settings = result.settings
-        at_a = statistics(outputs, result.response, settings.duration, rainflow=settings.rainflow)
-    return at_a.select([f"T_a[{definition(name).place}]" for name in at_b.names]), at_b
+    at_b = channels.select(located_at(channels.names, Location.FAIRLEAD))
+    return channels.select([f"T_a[{definition(name).place}]" for name in at_b.names]), at_b
 
 
 def _at_both_ends(ends: Sequence[Statistics], name: str) -> np.ndarray:
@@ -196,6 +186,10 @@ def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles
     # The inner points come from linear spectra, so they still need the nonlinear correction.
     is_regular = result.response.excitation.regular
     inner_moments *= nonlinear_variance_factor(nonlinearity[:, 1:-1, None], is_regular)
+    if result.correction is not None:  # the records have only the ends, whose ratios they take
+        linear_moments = _at_both_ends(_end_tensions(result.correction.linear), "moments")
+        ratios = np.maximum(end_moments, _TINY) / np.maximum(linear_moments, _TINY)
+        inner_moments *= np.exp(np.transpose(end_weights)[1:-1] @ np.log(ratios))
     return TensionCycles(
         length_fraction=along,
         moments=np.concatenate([end_moments[:, :1], inner_moments, end_moments[:, 1:]], axis=1),

@@ -20,6 +20,7 @@ from fowtio.results.checks import (
     forces,
     frequencies,
     hull,
+    linear_range,
     missing_data,
     missing_modes,
     moorings,
@@ -60,6 +61,7 @@ SUBJECTS = (
     missing_modes,
     frequencies,
     results,
+    linear_range,
     site,
 )
 """Modules whose import registers their checks."""

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Sequence
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING_EFFECT, first_few
-from fowtio.analysis.analyse import added_damping
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.point_system import added_damping
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import channel_phrase, compared_channels
 from fowtio.results.checks.registry import Finding, check

@@ -6,16 +6,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING_EFFECT
+from fowtio.alerts import INFO
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.loads.line_tension import shape_effects
-from model.mooring.channels import upper_tensions
-from model.mooring.lumped_mass import can_be_integrated
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import (
     MooringState,
@@ -436,41 +433,6 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
             " has a straight seabed between its ends. The bathymetry differs from this by"
             f" {error[k]:.3g} m.",
             effect=error[k] / mooring.depth,
-        )
-
-
-@check("loads", "line_shape", "Simulate the load case with fowtio simulate.")
-def _changing_shape(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    yield from _shape_findings(item, integrated=True)
-
-
-@check("loads", "fixed_line_shape", "Simulate the load case with fowtio openfast.")
-def _changing_shape_in_any_command(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    yield from _shape_findings(item, integrated=False)
-
-
-def _shape_findings(item: LoadCaseResult, *, integrated: bool) -> Iterator[Finding]:
-    """Report the dynamic catenary whose shape changes most, if that makes its DEL too low.
-
-    It is one of the legs that a simulation has `integrated` in time, or one of the others.
-    """
-    mooring = item.point.system.mooring
-    if mooring is None or item.response.lines is None:
-        return
-    is_wanted = [can_be_integrated(mooring, *leg) == integrated for leg in mooring.legs]
-    if not any(is_wanted) or item.mooring is None:
-        return
-    effects = shape_effects(mooring, item.mooring, item.response) * is_wanted
-    lines, _ = mooring.legs[effects.argmax()]
-    if effects.max() > WARNING_EFFECT:
-        fairleads = upper_tensions(mooring, tension_names(len(mooring.line_names)))
-        yield Finding(
-            "shape",
-            f"The fatigue load (DEL) of the tension of line {_listed(mooring.line_names, lines)}"
-            f" can be a fifth too low in {item.case.name!r}. The shape of the line changes greatly"
-            " as the floater moves, which is typical of shallow water.",
-            effect=effects.max(),
-            channels=[fairleads[k] for k in lines],
         )
 
 

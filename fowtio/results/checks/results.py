@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import compress
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT, Alert, require_plausible
+from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
+from fowtio.analysis.linear_range import CAPSIZING_ANGLE, largest_angles, largest_offset
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.quantities import channel_phrase, dof_label
+from fowtio.report.quantities import dof_label
 from fowtio.results.checks.equilibrium import (
     STALL_REMEDY,
     is_rotor_mode,
@@ -21,23 +21,15 @@ from fowtio.results.checks.equilibrium import (
 from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.catalogue import Location, design_channels, located_at
 from model.conventions import dof_unit
 from model.hydro.drag.forces import MorisonDrag
 from model.loads.channels import channel_transfer
-from model.loads.extremes import (
-    exceedance,
-    gaussian_amplitude,
-    nonlinear_amplitude,
-    peak_factor,
-    upcrossing_rate,
-)
+from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
-from model.loads.resultants import COMPONENTS, HEEL, OFFSET
 from model.loads.sections import relative_elevation
 from model.loads.statistics import Statistics
 from model.mooring.channels import upper_tensions
-from model.mooring.system import MooringSystem, mooring_state, tension_names
+from model.mooring.system import MooringSystem
 from model.system.closed_loop import PASS_TOLERANCE
 from model.system.limit_cycle import drag_damping_ratio
 from model.system.response import Response
@@ -46,12 +38,7 @@ DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
-LARGE_ANGLE, LARGE_OFFSET = 15.0, 0.25  # degrees, and a fraction of the depth
 _SLACK_PROBABILITY = 0.05
-_SIMULATE = "Check the extremes with fowtio simulate, or fowtio loads --simulate 6."
-_STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
-_STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at a ratio of 3
-_SKEWED_TENSION = 2 / 3  # skewness; above it, the scorecard's DELs are about a tenth too low
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
@@ -228,50 +215,24 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "large_motion", _SIMULATE)
-def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report expected maxima of heel, yaw, offset and heave that are large for a linear model.
-
-    Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize.
-    """
+@check("loads", "large_motion", "Check the moorings, the stability and the sea state.", ERROR)
+def _impossible_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report expected maxima of heel, yaw, offset and heave that no model of fowtio follows."""
     largest, case_name = item.largest, item.case.name
-    names = item.statistics.names
-    angles = {
-        "heel": np.degrees(largest.get(HEEL, 0.0)),
-        "yaw": np.degrees(largest.get("PtfmYaw", 0.0)),
-    }
-    if large := [
-        f"{label} of {angle:.0f}°" for label, angle in angles.items() if angle > LARGE_ANGLE
-    ]:
-        yield Finding(
-            "rotation",
-            f"The extremes of all motions and loads in {case_name!r} can be wrong by tens of per"
-            f" cent, because the floater reaches a {' and a '.join(large)}. The model is linear,"
-            f" and suits angles up to {LARGE_ANGLE:g}°.",
-            severity=ERROR if max(angles.values()) > 60 else WARNING,
-            size=max(angles.values()),
-            channels=[*design_channels(names), "PtfmYaw"],
-        )
-    depth = model.depth
-    if (offset := largest.get(OFFSET, 0.0)) > LARGE_OFFSET * depth:
-        yield Finding(
-            "offset",
-            f"The offsets and tensions in {case_name!r} are uncertain, because the expected"
-            f" maximum offset of {offset:.0f} m is large for a linear model in {depth:g} m of"
-            " water.",
-            severity=ERROR if offset > depth else WARNING,
-            size=offset,
-            channels=[*COMPONENTS[OFFSET], *located_at(names, Location.FAIRLEAD)],
-        )
+    invalid = f"The results of {case_name!r} are not valid, because"
+    for label, angle in largest_angles(item).items():
+        if angle > CAPSIZING_ANGLE:
+            text = f"{invalid} the floater reaches a {label} of {angle:.0f}°."
+            yield Finding(label, text, size=angle)
+    if (offset := largest_offset(item)) > model.depth:
+        text = f"{invalid} the expected maximum offset of {offset:.0f} m exceeds the water depth."
+        yield Finding("distance", text, size=offset)
     size = max(draft(model), cube_side(model.hydro))
     if (heave := largest.get("PtfmHeave", 0.0)) > size:
-        yield Finding(
-            "heave",
-            f"The results of {case_name!r} are not valid, because the expected maximum heave of"
-            f" {heave:.0f} m exceeds the size of the hull.",
-            severity=ERROR,
-            size=heave,
+        text = (
+            f"{invalid} the expected maximum heave of {heave:.0f} m exceeds the size of the hull."
         )
+        yield Finding("heave", text, size=heave)
 
 
 @check("loads", "air_gap", "Raise the tower base, or check this sea with a nonlinear model.")
@@ -321,7 +282,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 @check("loads", "slack_line", "Check the snap loads with fowtio openfast.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if model.mooring is not None:
-        yield from slack_lines(item.statistics, model.mooring, item.case.name)
+        yield from slack_lines(item.linear_statistics, model.mooring, item.case.name)
 
 
 def slack_lines(s: Statistics, mooring: MooringSystem, case_name: str) -> Iterator[Finding]:
@@ -360,123 +321,3 @@ def _slack_amplitudes(
     # converted to the equally probable one of a Gaussian tension.
     amplitude = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
     return amplitude / np.where(std > 0, std, 1.0), 1 / np.where(std > 0, period, np.inf)
-
-
-@check("loads", "taut_line", _SIMULATE)
-def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report a line whose static tension at the extreme offset exceeds its expected maximum.
-
-    The statistics know the curvature of a tension at the mean position, but not beyond.
-
-    Each catenary is therefore solved at the most probable position of the floater at which its
-    linear tension has the expected maximum (the design point of first-order reliability).
-    """
-    # `restoring` holds the mean and covariance of the position, and the tensions' gradients.
-    mooring, restoring = item.point.system.mooring, item.response.restoring
-    if mooring is None or restoring is None:
-        return
-    all_ends = tension_names(len(restoring.tension) // 2)  # the ends B, then the ends A
-    upper = [name for name in upper_tensions(mooring, item.statistics.names) if name in all_ends]
-    if not upper:
-        return
-
-    ends = [all_ends.index(name) for name in upper]
-    tensions = item.statistics.select(upper)
-    gradient = restoring.gradient[ends]
-    covariance = gradient @ restoring.covariance  # of each tension with the motions
-    std = np.sqrt((covariance * gradient).sum(axis=1))
-    # `nonlinearity` is the power with which an amplitude grows with a Gaussian one. A power below 1
-    # is kept, because a regular wave has only one amplitude. A power above 1 comes from the drag on
-    # the lines, which does not enlarge the offset, and so is replaced by 1.
-    peak_over_std = nonlinear_amplitude(
-        peak_factor(tensions.rate, tensions.duration),
-        std=1.0,
-        nonlinearity=np.minimum(tensions.nonlinearity, 1.0),
-    )
-    # The design point of a tension T, n standard deviations above its mean, is
-    # x = mean + cov(x, T) n / σ_T.
-    positions = restoring.mean + covariance * np.where(std > 0, peak_over_std / std, 0.0)[:, None]
-    try:
-        # Each line is taken at its own design point.
-        state = mooring_state(mooring, positions)
-    except ValueError:
-        yield Finding(
-            "no_solution",
-            f"The maximum tensions of {item.case.name!r} may be much too low, because the lines"
-            " cannot reach the floater at its extreme offsets.",
-        )
-        return
-
-    static = np.hstack([state.fairlead_tension, state.anchor_tension])[:, ends].diagonal()
-    shortfall = np.where(static > 0, 1 - tensions.maximum / static, 0.0)
-    k = shortfall.argmax()
-    if shortfall[k] > WARNING_EFFECT:
-        yield Finding(
-            "taut",
-            f"The maximum and the fatigue load (DEL) of {channel_phrase(tensions.names[k])} in"
-            f" {item.case.name!r} can be {100 * shortfall[k]:.0f} % too low, because the line is"
-            " pulled taut. At the extreme offset, its static tension is"
-            f" {static[k] / tensions.maximum[k]:.2f} times the reported maximum.",
-            effect=shortfall[k],
-            channels=list(compress(tensions.names, shortfall > WARNING_EFFECT)),
-        )
-
-
-@check("loads", "rare_offsets", "Check these DELs with ten or more hours of fowtio simulate.")
-def _rare_offsets(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report lines whose damage comes from the few large offsets that peaks of the thrust cause.
-
-    The skewness of a tension measures how much the line stiffens in them, which the DEL omits.
-    validation/scripts/rare_offsets.py gives the size of this effect.
-    """
-    if item.rotor is None:
-        return
-    fairleads = upper_tensions(model.mooring, item.statistics.names)
-    if skewed := [name for name in fairleads if item.statistics[name].skewness > _SKEWED_TENSION]:
-        yield Finding(
-            "skewed",
-            f"The fatigue loads (DELs) of all line tensions in {item.case.name!r} can be a tenth"
-            " too low. The moorings stiffen in a few large offsets, which dominate the damage of"
-            f" {channel_phrase(*skewed[:3])}. In a single hour, a DEL can be more than twice the"
-            " average.",
-            size=max(item.statistics[name].skewness for name in skewed),
-            channels=fairleads,
-        )
-
-
-@check("loads", "stiffening", _SIMULATE)
-def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report moorings whose stiffness changes greatly within ±σ of the horizontal offset.
-
-    A linear model gives the floater one natural period, whatever its offset.
-
-    The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard
-    deviation downwind as one upwind: surge and the upwind tension are 7 % larger than in OpenFAST.
-    """
-    mooring = item.point.system.mooring
-    # `restoring` holds the mean and the covariance of the floater's position.
-    restoring = item.response.restoring
-    if mooring is None or restoring is None:
-        return
-
-    # Displace the floater by ±σ along both principal axes of its horizontal motion.
-    variances, principal_axes = np.linalg.eigh(restoring.covariance[:2, :2])
-    stds = np.sqrt(np.abs(variances))
-    axes = principal_axes.T @ np.eye(2, len(restoring.mean))  # zero-padded to (2 axes, dofs)
-    one_std = stds[:, None] * axes
-    offsets = one_std[:, None] * [[-1], [1]]  # (2 axes, 2 sides, dofs)
-    stiffness = mooring_state(mooring, restoring.mean + offsets).stiffness
-
-    for std, axis, on_both_sides in zip(stds, axes, stiffness, strict=True):
-        # The stiffness along the unit vector a is aᵀ K a, with the matrix K of each side.
-        low, high = sorted(on_both_sides @ axis @ axis)
-        if high > _STIFFENING * low:
-            yield Finding(
-                "stiffness",
-                f"The standard deviations of offset and tensions in {item.case.name!r} may be too"
-                " large, because the moorings are far from linear. Within one standard deviation"
-                f" of the offset, which is {std:.1f} m, their stiffness grows from {low / 1e3:.0f}"
-                f" to {high / 1e3:.0f} kN/m.",
-                effect=_STIFFENING_EFFECT * (high / low - 1),
-                channels=[*COMPONENTS[OFFSET], *upper_tensions(mooring, item.statistics.names)],
-            )

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import compress
 
 import numpy as np
 
@@ -11,17 +10,15 @@ from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.resonance import tower_margin
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
-from fowtio.report.quantities import channel_phrase, dof_label
+from fowtio.report.quantities import dof_label
 from fowtio.results.checks.equilibrium import is_rotor_mode
 from fowtio.results.checks.registry import Finding, check, run_checks
 from fowtio.study.building.source import source_of
 from fowtio.study.operability import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
 from model.catalogue import design_channels
-from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController
 from model.turbine.control.fixed_speed import FixedSpeed
 from model.turbine.structure.resonance import REQUIRED_MARGIN
@@ -29,8 +26,6 @@ from model.turbine.structure.resonance import REQUIRED_MARGIN
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
 _STALLED = 0.05  # of the time; this limit was chosen from the scorecard
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
-_DESIGN_PEAKS = (*_TOWER_MOMENTS, "YawBrMxp", "YawBrMyp", "NcIMUTAxs", "NcIMUTAys")
-_LARGE_CORRECTION = 0.15  # of a peak; about twice the scatter of the maxima of single hours
 _HIGH_WIND = 20.0  # m/s; the drag of the tower is then about a tenth of the thrust or more
 _SHAKEN = ("RootMxb1", "YawBrMxp", "YawBrMyp", "YawBrMzp", "NcIMUTAxs", "NcIMUTAys")
 
@@ -301,37 +296,6 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             " time, and it can vibrate.",
             size=share,
             channels=_SHAKEN,
-        )
-
-
-@check("loads", "non_gaussian", "Check these extremes with fowtio simulate.")
-def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report peaks that depend strongly on the Hermite model, and are therefore uncertain.
-
-    Every channel takes its skewness from the thrust, even one that follows the torque. In the
-    scorecard, the simulated peak lies between the corrected and the Gaussian one, so half of the
-    correction is taken as its error.
-    """
-    names = [name for name in _DESIGN_PEAKS if name in item.statistics.names]
-    if item.rotor is None or not names:
-        return
-    loads = item.statistics.select(names)
-    m0, _, m2, _ = (loads.moments - loads.periodic_moments).T  # of the random part
-    deviation = peak_factor(upcrossing_rate(m0, m2), loads.duration) * np.sqrt(m0)
-    on_both_sides = np.outer(loads.mean, [1, -1]) + loads.periodic_extremes
-    gaussian = on_both_sides.max(axis=-1) + deviation
-    changes = np.abs(loads.largest) / gaussian - 1
-    is_uncertain = (np.abs(changes) > _LARGE_CORRECTION) & (loads.nonlinearity == 1)
-    if is_uncertain.any():
-        channels = list(compress(names, is_uncertain))
-        corrections = " and ".join(f"{100 * change:+.0f} %" for change in changes[is_uncertain])
-        yield Finding(
-            "peaks",
-            f"The expected peak of the {channel_phrase(*channels)} in {item.case.name!r} is"
-            f" uncertain. It includes a correction of {corrections} for a response that is not"
-            " Gaussian, and up to half of so large a correction can be in error.",
-            effect=np.abs(changes[is_uncertain]).max() / 2,
-            channels=channels,
         )
 
 

@@ -117,7 +117,7 @@ def _solvable(
     """
     try:
         operating_points = operating_points.with_cases(cases)
-        yield from solve_cases(operating_points)
+        yield from solve_cases(operating_points.linear)
     except (CaseError, CheckError, ModelError) as error:
         if len(cases) == 1:
             omitted.append(f"Omitted: {cases[0].name}. {error}")

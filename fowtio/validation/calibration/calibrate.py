@@ -221,7 +221,7 @@ def _observation(operating_points: OperatingPoints, row: Row) -> Observation | N
         return DecayObservation(compare_decay(operating_points, row))
     if is_solver_file(row.files[0]) or is_frequency_table(row.files[0], row.sheet):
         return None
-    (result,) = solve_cases(operating_points, [operating_points.named_case(row.case)])
+    (result,) = solve_cases(operating_points.linear, [operating_points.named_case(row.case)])
     observation = RecordObservation(row, reference_records(row, result), result)
     excited = WAVE not in observation.records.origins or is_excited(result, observation.records)
     return observation if excited and observation.channels else None

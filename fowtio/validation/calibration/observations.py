@@ -133,7 +133,7 @@ class RecordObservation:
 
         There is one for each channel and frequency band. `bands` holds masks (bands, frequencies).
         """
-        (result,) = solve_cases(operating_points, [self.case])
+        (result,) = solve_cases(operating_points.linear, [self.case])
         errors = []
         for name, (bands, recorded_std, sampling_variance) in self._targets.items():
             model_std = np.sqrt(bands @ self._model(result, name).sum(axis=0))
@@ -152,7 +152,9 @@ class RecordObservation:
         95 % of the variance. The mean is given if it exceeds σ / 4.
         """
         unchanged = operating_points.model is self.initial.model
-        (result,) = [self.initial] if unchanged else solve_cases(operating_points, [self.case])
+        (result,) = (
+            [self.initial] if unchanged else solve_cases(operating_points.linear, [self.case])
+        )
         weights = integration_weights(result.omega)
         for name in self._reported:
             unit = PLATFORM[name]

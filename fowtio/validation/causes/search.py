@@ -129,6 +129,7 @@ class _Experiments:
             del_method="dirlik",
             standard_errors=False,
             all_locked_rotors=False,
+            nonlinear_records=False,
         )
         case = self.points.named_case(self.comparison.case)
         self.unchanged = self._solved(StudyChange(subject="", setting="", case=case))

@@ -296,7 +296,7 @@ def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
     operating_points = OperatingPoints(
         model=result.model, settings=settings, cases=cases, points=(result.point,)
     )
-    return solve_cases(operating_points)[0]
+    return solve_cases(operating_points.linear)[0]
 
 
 def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndarray) -> np.ndarray:

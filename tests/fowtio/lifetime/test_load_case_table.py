@@ -30,11 +30,11 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
-from fowtio.results.rainflow import rainflow_del
 from fowtio.results.simulation import simulated_series
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_case_table import read_load_cases
 from fowtio.study.study_file import DesignLimits
+from model.loads.rainflow import rainflow_del
 from model.turbine.structure.kinematics import BLADE_CHANNELS
 from tests.support import ROOT
 from tests.support.models import shared_model

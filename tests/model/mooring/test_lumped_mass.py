@@ -7,9 +7,9 @@ import pytest
 
 import fowtio
 from fowtio.results.checks import loads_alerts
-from fowtio.results.rainflow import rainflow_del
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.current import Current
+from model.loads.rainflow import rainflow_del
 from model.mooring.lumped_mass import LumpedLeg
 from model.mooring.system import mooring_forces
 from validation.scripts.shallow_water import (

@@ -27,10 +27,10 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.input_files import MAIN
 from fowtio.openfast.runs import run_program
-from fowtio.results.rainflow import rainflow_del
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study
 from model.loads.fatigue import wohler_exponents
+from model.loads.rainflow import rainflow_del
 from validation.tools.scorecard.draw import BLIND_SEED, draw_blind_cases
 from validation.tools.scorecard.paired import (
     TIME_STEP,

@@ -17,10 +17,10 @@ from fowtio.formats.series.channels import file_channels, find_channel
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.deck_values import deck_values
-from fowtio.results.rainflow import rainflow_del
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.study_file import Study
 from model.loads.fatigue import wohler_exponents
+from model.loads.rainflow import rainflow_del
 from model.timeseries import sampling
 from validation.tools.scorecard.seeds import (
     band_variances,

@@ -1,0 +1,111 @@
+"""The effects that take a load case beyond the range of the linear model.
+
+Theory: docs/theory/methods.md#load-cases-beyond-the-linear-range
+"""
+
+from collections.abc import Iterator
+from itertools import compress
+
+import numpy as np
+
+from fowtio.alerts import WARNING_EFFECT
+from fowtio.analysis.results import LoadCaseResult, Nonlinearity
+from model.loads.line_tension import shape_effects
+from model.loads.resultants import COMPONENTS, HEEL, OFFSET
+from model.loads.taut_lines import stiffness_range, tension_shortfall
+from model.mooring.channels import is_tension, upper_tensions
+from model.mooring.lumped_mass import can_be_integrated
+from model.mooring.system import tension_names
+
+ROTATION, LARGE_OFFSETS, TAUT, SHAPE = "rotation", "offset", "taut", "shape"  # the kinds
+LARGE_ANGLE, LARGE_OFFSET = 15.0, 0.25  # degrees, and a fraction of the depth
+CAPSIZING_ANGLE = 60.0  # degrees
+# With this ratio of stiffnesses, linear σ of offset and tension are a tenth too large. They are
+# 7 % too large for the DTU 10 MW turbine of the validation, whose ratio is 3.
+_STIFFENING = 3.9
+_SKEWED_TENSION = 2 / 3  # skewness; above it, linear DELs are about a tenth too low
+
+
+def nonlinearities(result: LoadCaseResult) -> tuple[Nonlinearity, ...]:
+    """Return the effects that the linear statistics of a load case lack."""
+    if result.known_nonlinearities is not None:
+        return result.known_nonlinearities
+    return (*_large_motions(result), *_taut_lines(result), *_changing_shapes(result))
+
+
+def largest_angles(result: LoadCaseResult) -> dict[str, float]:
+    """Return the expected maxima of "heel" and "yaw" [deg]."""
+    heel = _largest_magnitude(result, HEEL)
+    return {"heel": np.degrees(heel), "yaw": np.degrees(result.largest.get("PtfmYaw", 0.0))}
+
+
+def largest_offset(result: LoadCaseResult) -> float:
+    """Return the expected maximum of the horizontal offset [m]."""
+    return _largest_magnitude(result, OFFSET)
+
+
+def _largest_magnitude(result: LoadCaseResult, vector: str) -> float:
+    """Return the maximum of a resultant; the variants of a sweep have only its components."""
+    largest = result.largest
+    return max(largest.get(name, 0.0) for name in (vector, *COMPONENTS[vector]))
+
+
+def _of_moorings(result: LoadCaseResult) -> tuple[str, ...]:
+    """Return the tensions and the horizontal offsets among the channels."""
+    names = result.all_statistics.names
+    follows_lines = is_tension(names) | np.isin(names, [OFFSET, *COMPONENTS[OFFSET]])
+    return tuple(compress(names, follows_lines))
+
+
+def _large_motions(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+    angles = largest_angles(result)
+    if large := [f"{name} of {size:.0f}°" for name, size in angles.items() if size > LARGE_ANGLE]:
+        cause = f"the floater reaches a {' and a '.join(large)}"
+        yield Nonlinearity(ROTATION, cause, result.all_statistics.names, max(angles.values()))
+    depth = result.model.depth
+    if (offset := largest_offset(result)) > LARGE_OFFSET * depth:
+        cause = f"the floater reaches an offset of {offset:.0f} m in {depth:g} m of water"
+        yield Nonlinearity(LARGE_OFFSETS, cause, _of_moorings(result), offset)
+
+
+def _taut_lines(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+    """Yield a line that is taut at the extreme offset, in rare large ones or in usual ones."""
+    mooring, restoring = result.point.system.mooring, result.response.restoring
+    if mooring is None or restoring is None:
+        return
+    all_ends = tension_names(len(mooring.line_names))
+    upper = [name for name in upper_tensions(mooring, result.statistics.names) if name in all_ends]
+    if not upper:
+        return
+
+    tensions = result.statistics.select(upper)
+    shortfall = tension_shortfall(mooring, restoring, tensions)
+    # Peaks of the thrust cause a few large offsets, which then dominate the damage.
+    skewness = tensions.skewness * (result.rotor is not None)
+    softer, stiffer = stiffness_range(mooring, restoring).T
+    if shortfall.max() > WARNING_EFFECT:
+        cause = f"line {mooring.line_names[shortfall.argmax()]} is pulled taut"
+    elif skewness.max() > _SKEWED_TENSION:
+        cause = f"line {mooring.line_names[skewness.argmax()]} stiffens in a few large offsets"
+    elif (stiffer > _STIFFENING * softer).any():
+        cause = "the stiffness of the moorings changes greatly with the offset"
+    else:
+        return
+    yield Nonlinearity(TAUT, cause, _of_moorings(result), max(shortfall.max(), 0.0))
+
+
+def _changing_shapes(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+    """Yield the dynamic catenary whose shape changes most, of those with and without a remedy."""
+    mooring = result.point.system.mooring
+    if mooring is None or result.response.lines is None or result.mooring is None:
+        return
+    names = result.all_statistics.names
+    tensions = tuple(compress(names, is_tension(names)))
+    effects = shape_effects(mooring, result.mooring, result.response)
+    is_integrated = np.array([can_be_integrated(mooring, *leg) for leg in mooring.legs])
+    obstacles = {"": is_integrated, "fowtio cannot integrate such a line in time": ~is_integrated}
+    for obstacle, legs in obstacles.items():
+        if (effect := (effects * legs).max()) > WARNING_EFFECT:
+            lines, _ = mooring.legs[(effects * legs).argmax()]
+            cause = f"line {mooring.line_names[lines[0]]} changes its shape as the floater moves"
+            yield Nonlinearity(SHAPE, cause, tensions, effect, obstacle)

@@ -1,0 +1,60 @@
+"""How far quasi-static moorings depart from their linearisation within the motion of a floater.
+
+Theory: docs/theory/methods.md#load-cases-beyond-the-linear-range
+"""
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.loads.extremes import nonlinear_amplitude, peak_factor
+from model.loads.statistics import Statistics
+from model.mooring.quasi_static import MeanRestoring
+from model.mooring.system import MooringSystem, mooring_state, tension_names
+
+
+def tension_shortfall(
+    mooring: MooringSystem, restoring: MeanRestoring, tensions: Statistics
+) -> NDArray:
+    """Return by what share (tensions,) expected maxima fall short of the static tensions.
+
+    The statistics know the curvature of a tension at the mean position, but not beyond. Each
+    catenary is therefore solved at the most probable position of the floater at which its linear
+    tension has the expected maximum (the design point of first-order reliability). The share is 1
+    if the lines cannot reach the floater there.
+    """
+    all_ends = tension_names(len(restoring.tension) // 2)  # the ends B, then the ends A
+    ends = [all_ends.index(name) for name in tensions.names]
+    gradient = restoring.gradient[ends]
+    covariance = gradient @ restoring.covariance  # of each tension with the motions
+    std = np.sqrt((covariance * gradient).sum(axis=1).clip(0.0))
+    # `nonlinearity` is the power with which an amplitude grows with a Gaussian one. A power below 1
+    # is kept, because a regular wave has only one amplitude. A power above 1 comes from the drag on
+    # the lines, which does not enlarge the offset, and so is replaced by 1.
+    peak_over_std = nonlinear_amplitude(
+        peak_factor(tensions.rate, tensions.duration),
+        std=1.0,
+        nonlinearity=np.minimum(tensions.nonlinearity, 1.0),
+    )
+    # The design point of a tension T, n standard deviations above its mean, is
+    # x = mean + cov(x, T) n / σ_T.
+    per_covariance = peak_over_std / np.where(std > 0, std, np.inf)
+    try:
+        state = mooring_state(mooring, restoring.mean + covariance * per_covariance[:, None])
+    except ValueError:
+        return np.ones(len(ends))
+    # Each line is taken at its own design point.
+    static = np.hstack([state.fairlead_tension, state.anchor_tension])[:, ends].diagonal()
+    return (static - tensions.maximum) / np.where(static > 0, static, np.inf)
+
+
+def stiffness_range(mooring: MooringSystem, restoring: MeanRestoring) -> NDArray:
+    """Return the lower and the higher stiffness (2 axes, 2) [N/m] at ±σ of the horizontal offset.
+
+    The axes are the principal ones of that offset.
+    """
+    variances, principal_axes = np.linalg.eigh(restoring.covariance[:2, :2])
+    axes = principal_axes.T @ np.eye(2, len(restoring.mean))  # zero-padded to (2 axes, dofs)
+    one_std = np.sqrt(np.abs(variances))[:, None] * axes
+    offsets = one_std[:, None] * [[-1], [1]]  # (2 axes, 2 sides, dofs)
+    stiffness = mooring_state(mooring, restoring.mean + offsets).stiffness
+    return np.sort(np.einsum("ai,asij,aj->as", axes, stiffness, axes))
