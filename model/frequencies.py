@@ -374,7 +374,7 @@ def resonance_peak(
     top = np.clip(np.argmax(np.where(inside, magnitude, 0.0), axis=-1), 1, len(omega) - 2)
 
     # Fit the parabola to the highest point and its two neighbours.
-    indices = top[..., None] + [-1, 0, 1]
+    indices = top[..., None] + np.arange(-1, 2)
     height = np.take_along_axis(magnitude, indices, axis=-1)
     inverse_square = (height[..., 1:2] / height) ** 2
     peak_omega_squared, minimum = _parabola_minimum(omega[indices] ** 2, inverse_square)

@@ -392,7 +392,7 @@ def line_style(number: int) -> LineStyle:
 
 def log_axis(values: ArrayLike, decades: float = 3.5, headroom: float = 1.6) -> Axis:
     """Return a logarithmic y axis with some decades below the largest value."""
-    top = float(np.nanmax(values, initial=0.0)) or 1.0
+    top = float(np.nanmax(np.asarray(values), initial=0.0)) or 1.0
     return Axis(low=top * 10**-decades, high=top * headroom, log=True)
 
 

@@ -85,7 +85,7 @@ class Member(MemberShape):
         width = self.drag * self.diameter
         if self.side_drag is not None:
             # The flow along one side is normal to the other.
-            width = self.size.mean(axis=0) * self.side_drag @ np.square([along_b, along_a])
+            width = float(self.size.mean(axis=0) * self.side_drag @ np.square([along_b, along_a]))
         end = self.axial_drag / 2 * np.pi / 4 * self.diameter**2
         return float(width * self.length * across + end * abs(axial) ** 3)
 

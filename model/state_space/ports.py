@@ -140,7 +140,7 @@ def floater_space(
         output_units=(*channels.units, *kinematic.units),
         initial=np.eye(len(shared))[:, shared],
         shared=np.eye(len(shared))[shared],
-        shared_mean=np.pad(state_offset, (0, shared.sum() - len(state_offset))),
+        shared_mean=np.pad(state_offset, (0, int(shared.sum()) - len(state_offset))),
         initial_names=tuple(settable),
         initial_units=tuple(settable.values()),
         time_shift=reduction.time_advance,

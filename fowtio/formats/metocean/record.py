@@ -561,7 +561,7 @@ def _ordered(
 
     time = time[kept & ~bad_time]
     values = {k: v[kept & ~bad_time] for k, v in values.items()}
-    unsorted = int(np.sum(np.diff(time) < np.timedelta64(0)))
+    unsorted = int(np.sum(np.diff(time) < np.timedelta64(0, "s")))
     order = np.argsort(time, kind="stable")
     time, values = time[order], {k: v[order] for k, v in values.items()}
     time, values, duplicates, conflicting = _merge_equal_times(time, values)

@@ -222,7 +222,7 @@ class _Reader:
             # its own, identified by the line number.
             carrier = carrier._replace(body=carrier.body or i)
             labels = ["A", *(f".{k}" for k in range(1, _ROD_SEGMENTS)), "B"]
-            positions = np.linspace(a, b, len(labels))
+            positions: np.ndarray = np.linspace(a, b, len(labels))
             loads = self.rod_loads(i, row[1], length)
             for label, position, load in zip(labels, positions, loads, strict=True):
                 self.points.add(name + label, carrier, position, axis=axis, **load)

@@ -6,6 +6,7 @@ import calendar
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 import scipy
@@ -218,6 +219,7 @@ def read_hindcast(
     assumed = [] if WIND in record.values else [WIND]
     if not any(name.endswith("_period") for name in record.values):
         assumed.append(PERIOD)
+    columns: dict[str, Any] = {name: values[complete] for name, values in arrays.items()}
     return Hindcast(
         path=Path(path),
         conditions=conditions,
@@ -228,7 +230,7 @@ def read_hindcast(
         turbulence=turbulence[complete] if isinstance(turbulence, np.ndarray) else turbulence,
         assumed=tuple(assumed),
         alerts=tuple(alerts),
-        **{name: values[complete] for name, values in arrays.items()},
+        **columns,
     )
 
 

@@ -186,7 +186,7 @@ def _damage_steps(x: ArrayLike, edges: np.ndarray, damage: dict[str, np.ndarray]
     """
     curves = []
     for k, (part, fractions) in enumerate(damage.items()):
-        percent, _ = np.histogram(x, edges, weights=100 * fractions)
+        percent, _ = np.histogram(np.asarray(x), edges, weights=100 * fractions)
         # Each bin has a point at both edges, and the curve begins and ends at zero.
         steps = np.pad(np.repeat(percent, 2), 1)
         curves.append(Curve(x=np.repeat(edges, 2), y=steps, label=part, **line_style(k)))

@@ -251,9 +251,9 @@ def _infer_parked(
         return None
     if speed is not None:
         tip_speed = abs(speed.mean()) * model.structure.rotor.diameter / 2
-        operates = tip_speed > _IDLING_TIP_SPEED * wind.speed
+        operates = bool(tip_speed > _IDLING_TIP_SPEED * wind.speed)
     elif pitch is not None:
-        operates = abs(pitch.mean()) < FEATHERED
+        operates = bool(abs(pitch.mean()) < FEATHERED)
     else:
         cut_in, cut_out = _OPERATING_WINDS
         operates = cut_in < wind.speed / model.time_scale < cut_out  # at full scale

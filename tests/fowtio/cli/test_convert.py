@@ -239,9 +239,7 @@ def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
     write_netcdf(path, study_dataset(oc4, loads, ()))
     found = converted(path, tmp_path / "tables")
     assert "rao_real" in {Path(f).stem for f in found["files"]}
-    table = pd.read_csv(
-        tmp_path / "tables" / "std.csv", index_col=["case", "channel"], float_precision="round_trip"
-    )["std"]
+    table = pd.read_csv(tmp_path / "tables" / "std.csv", index_col=["case", "channel"])["std"]
     for item in loads:
         for name, value in zip(item.channels.names, item.statistics.std, strict=True):
             assert table[item.case.name, name] == value  # CSV holds numbers in full

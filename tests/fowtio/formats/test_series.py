@@ -96,7 +96,7 @@ def test_out_csv_and_netcdf_to_and_fro(tmp_path):
     assert text.description == want.description
     csv = read_timeseries(write_series_csv(want, tmp_path / "a.csv"))
     same(csv, want, 0.0, time=0.0)
-    table = pd.read_csv(tmp_path / "a.csv", index_col="Time (s)", float_precision="round_trip")
+    table = pd.read_csv(tmp_path / "a.csv", index_col="Time (s)")
     np.testing.assert_array_equal(table, want.data)
     netcdf = read_series_netcdf(write_series_netcdf(want, tmp_path / "a.nc"))
     same(netcdf, want, 0.0, time=0.0)
@@ -172,7 +172,7 @@ def test_metocean_record_to_and_fro(tmp_path):
     second = read_metocean(write_metocean(first, tmp_path / "b.csv"))
     np.testing.assert_array_equal(second.time, first.time)
     table = pd.read_csv(tmp_path / "b.csv", index_col="time (UTC)", parse_dates=True)
-    np.testing.assert_array_equal(table.index.values, first.time)
+    np.testing.assert_array_equal(table.index.tz_convert(None), first.time)
     assert len(table.columns) == len(first.values)
     assert list(second.values) == list(first.values)
     for name, values in first.values.items():
