@@ -29,8 +29,10 @@ from model.loads.statistics import Statistics, join
 
 RECORD = 1800.0  # s at full scale; it has all frequencies of the default grid
 _SAMPLES = 14400  # of a record, which resolve loads of 2 Hz
-# The peaks of a taut line scatter most. Lumped masses and large rotations take longest.
-_RECORD_COUNTS = {TAUT: 12, LARGE_OFFSETS: 8, SHAPE: 4, ROTATION: 4}
+_RECORD_COUNTS = {TAUT: 12, LARGE_OFFSETS: 8, ROTATION: 8, SHAPE: 4}  # taut lines scatter most
+_WITH_BLADES = 4  # records with blade elements, which take five times as long
+_MOST_FAILURES = 0.25  # share of the records
+_DIVERGED = "the iteration of the nonlinear records does not converge"
 
 
 def corrected(result: LoadCaseResult) -> LoadCaseResult:
@@ -41,63 +43,49 @@ def corrected(result: LoadCaseResult) -> LoadCaseResult:
     if not result.settings.nonlinear_records:
         return result
     found = nonlinearities(result)
-    effects = [effect for effect in found if not effect.obstacle]
+    effects = tuple(effect for effect in found if not effect.obstacle)
+
+    def remaining(obstacle: str) -> tuple[Nonlinearity, ...]:
+        marked = (effect._replace(obstacle=effect.obstacle or obstacle) for effect in found)
+        return tuple(effect for effect in marked if effect.obstacle)
+
     if not effects:
         return replace(result, known_nonlinearities=found)
+    is_capsizing = max(largest_angles(result).values()) > CAPSIZING_ANGLE
+    if is_capsizing or largest_offset(result) > result.model.depth:  # an error of the checks
+        return replace(result, known_nonlinearities=remaining("no model of fowtio holds there"))
 
-    counted = _obstacle(result) or _counted(result, effects)
-    if isinstance(counted, str):
-        remaining = (effect._replace(obstacle=effect.obstacle or counted) for effect in found)
-        return replace(result, known_nonlinearities=tuple(remaining))
+    inputs = replace(result.model, source=None), result.case, result.settings, result.omega
+    counted, converged, failed = disk_cached(
+        "correction", content_key(*inputs), lambda: _counted(result, effects)
+    )
+    if counted is None:
+        return replace(result, known_nonlinearities=remaining(_DIVERGED))
 
     linear = result.all_statistics
     others = linear.select([name for name in linear.names if name not in counted.names])
     statistics = join([others, counted]).select(linear.names)
-    correction = Correction(
-        effects=tuple(effects),
-        channels=counted.names,
-        duration=_record_count(effects) * RECORD * result.model.time_scale,
-        linear=linear,
-    )
+    duration = converged * RECORD * result.model.time_scale
+    # The records with the largest motions are the likeliest to fail.
+    incomplete = f"{failed} of {converged + failed} nonlinear records do not converge"
     return replace(
         result,
         all_statistics=statistics.limited(*result.point.limits(linear.names)),
-        correction=correction,
-        known_nonlinearities=tuple(effect for effect in found if effect.obstacle),
+        correction=Correction(
+            effects=effects, channels=counted.names, duration=duration, linear=linear
+        ),
+        known_nonlinearities=remaining(incomplete if failed else ""),
     )
 
 
-def _obstacle(result: LoadCaseResult) -> str:
-    """Return why no record can correct a load case; an error of the checks then tells more."""
-    is_capsizing = max(largest_angles(result).values()) > CAPSIZING_ANGLE
-    if is_capsizing or largest_offset(result) > result.model.depth:
-        return "the motions are beyond the range of any of fowtio's models"
-    return ""
+def _counted(
+    result: LoadCaseResult, effects: Sequence[Nonlinearity]
+) -> tuple[Statistics | None, int, int]:
+    """Simulate the cheapest records that have some effects, and count the channels they change.
 
-
-def _record_count(effects: Sequence[Nonlinearity]) -> int:
-    """Return the number of records; the slowest effect limits it."""
-    return min(_RECORD_COUNTS[effect.kind] for effect in effects)
-
-
-def _counted(result: LoadCaseResult, effects: Sequence[Nonlinearity]) -> Statistics | str:
-    """Return the statistics of the channels that effects change, or why the records fail."""
-
-    def count() -> Statistics | str:
-        try:
-            return _statistics_of_records(result, effects)
-        except ModelError:
-            # The other records alone would bias the peaks, because the largest motions fail.
-            return "the iteration of a nonlinear record does not converge"
-
-    key = content_key(
-        replace(result.model, source=None), result.case, result.settings, result.omega
-    )
-    return disk_cached("correction", key, count)
-
-
-def _statistics_of_records(result: LoadCaseResult, effects: Sequence[Nonlinearity]) -> Statistics:
-    """Simulate the cheapest records that have some effects, and count their channels."""
+    The statistics are None if too many records fail. They are followed by the numbers of converged
+    and of failed records.
+    """
     wanted = {name for effect in effects for name in effect.channels}
     linear = result.all_statistics
     linear = linear.select([name for name in linear.names if name in wanted])
@@ -105,28 +93,41 @@ def _statistics_of_records(result: LoadCaseResult, effects: Sequence[Nonlinearit
 
     # Large rotations take an operating blade beyond the linear range of its lift. The blades of a
     # parked rotor stay linear, because steady polars would make them vibrate falsely in stall.
-    rotates = any(effect.kind == ROTATION for effect in effects)
-    linear_blades = not rotates or result.point.operation.parked is not None
+    kinds = {effect.kind for effect in effects}
+    with_blades = ROTATION in kinds and result.point.operation.parked is None
+    count = _WITH_BLADES if with_blades else max(_RECORD_COUNTS[kind] for kind in kinds)
     step = RECORD * result.model.time_scale / _SAMPLES
-    count = _record_count(effects)
     progress = ProgressBar("%d of %d nonlinear records", 0, count)
-    records = []
+    records: list[dict[str, np.ndarray]] = []
+    failed = 0
     for number in range(count):
         seed = result.settings.seed * count + number
-        given = Realisation(count=_SAMPLES, step=step, seed=seed, linear_blades=linear_blades)
-        with progress.step():
-            series = simulate_channels(result, given)
-        records.append({name: values.copy() for name, values in series.items() if name in recorded})
+        given = Realisation(count=_SAMPLES, step=step, seed=seed, linear_blades=not with_blades)
+        try:
+            with progress.step():
+                series = simulate_channels(result, given)
+        except ModelError:
+            failed += 1
+            if failed > _MOST_FAILURES * count:
+                return None, len(records), failed
+        else:
+            records.append({name: values for name, values in series.items() if name in recorded})
     by_channel = {name: np.array([record[name] for record in records]) for name in records[0]}
+    return _statistics(result, linear, by_channel, step), len(records), failed
+
+
+def _statistics(
+    result: LoadCaseResult, linear: Statistics, series: dict[str, np.ndarray], step: float
+) -> Statistics:
+    """Return the `counted_statistics`, whose extremes cover an unknown azimuth."""
     parked = result.point.operation.parked
     if parked is None or parked.turns or parked.azimuth is not None:
-        return counted_statistics(linear, by_channel, step)
+        return counted_statistics(linear, series, step)
 
-    # A rotor at an unknown azimuth stands elsewhere in each record. As in the linear statistics,
-    # the means are averaged over the azimuth, and its worst position adds to the extremes.
-    for values in by_channel.values():
-        values += values.mean() - values.mean(axis=1, keepdims=True)
-    counted = counted_statistics(linear, by_channel, step)
+    # Such a rotor stands elsewhere in each record. As in the linear statistics, the means are
+    # averaged over the azimuth, and its worst position adds to the extremes.
+    centred = {name: x - x.mean(axis=1, keepdims=True) + x.mean() for name, x in series.items()}
+    counted = counted_statistics(linear, centred, step)
     above, below = linear.periodic_extremes.T
     return replace(
         counted,

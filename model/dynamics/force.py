@@ -202,6 +202,8 @@ class NonlinearForce:
     repeated : bool
         Whether a weak residual needs further corrections, until they no longer change the motion.
         This suits one that takes too long to be evaluated in every iteration.
+    dominant : bool
+        Whether it couples the motions so strongly that no other residual can be solved by itself.
     damps : bool
         Whether it changes the rate of a free decay, in which it therefore does not count as weak.
     instants : int
@@ -213,6 +215,7 @@ class NonlinearForce:
     names: tuple[str, ...] = ()
     weak = False
     repeated = False
+    dominant = False
     damps = False
     instants = 0
 

@@ -42,6 +42,7 @@ _HISTORY_BYTES = 2**24  # of those iterations, that are used at a time
 _PIECE = 1024  # harmonics of the receptance that are used at a time
 _MIXING = 0.5  # share of the remaining correction that is applied
 _PASS_MIXING = 1.0
+_INEXACT = 0.15  # the tolerance of a further pass, over the change that its weak residuals cause
 _FASTEST_CONTRACTION = 0.3  # of the corrections in a pass; a larger fall is not trusted to last
 _PATIENCE = 6  # passes within which Anderson's method must halve the correction
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialState`
@@ -221,16 +222,20 @@ def solve_periodic(
     with_start = (lambda x: x) if start is None else _pull_to_start(start, receptance, record)
     held = response(excitation)  # the part of the motion that is constant during a pass
     motion = held
+    rough, fine = TOLERANCES
 
     def update(x: NDArray) -> NDArray:
         return with_start(held + response(residual_loads(x, weak=False)))
 
-    def next_pass(x: NDArray, tolerance: float = TOLERANCES[-1]) -> NDArray:
+    def next_pass(x: NDArray, tolerance: float | None = None) -> NDArray:
         """Return the motion in which the weak residuals are those of the motion x."""
         nonlocal motion, held
         held_before = held
         held = response(excitation + residual_loads(x, weak=True))
         guess = with_start(motion + held - held_before)
+        if tolerance is None:  # the next pass would undo a greater accuracy
+            change = _relative_errors(guess, motion, dofs)[0].max()
+            tolerance = float(np.clip(_INEXACT * change, fine, rough))
         method = _AndersonSteps(guess.shape, _MIXING, record.allocate)
         motion = _fixed_point(update, guess, dofs, tolerance, method, MAX_ITERATIONS, report)
         return motion
@@ -240,13 +245,14 @@ def solve_periodic(
 
     # Each pass updates `motion`, so the return values are not needed here.
     has_further_passes = any(part.repeated for part in nonlinear)
-    rough, fine = TOLERANCES
     next_pass(motion, rough)
     next_pass(motion, rough if has_further_passes else fine)
     if has_further_passes:
         method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING, record.allocate)
         limit = MAX_PASSES
-        if stalling := next((part for part in nonlinear if part.instants), None):
+        stalling = next((part for part in nonlinear if part.instants), None)
+        # A march holds the other residuals fixed, so it is wasted if one of them is dominant.
+        if stalling and not any(part.dominant for part in nonlinear):
             method = _MarchingSteps(stalling, nonlinear[stalling], dofs, receptance, record)
             limit = min(limit, _MAX_MARCHES)
         name = "outer harmonic balance"
@@ -419,15 +425,10 @@ def _fixed_point(
     ValueError
         The relative correction of a DOF stagnates, or exceeds the tolerance after `limit` steps.
     """
-    units = [dof_unit(dof) for dof in dofs]
-    same_unit = np.equal.outer(units, units)
     smallest, last_progress = np.inf, 0
     for count in range(1, limit + 1):
         proposed = update(motion)
-        size = np.linalg.norm(proposed, axis=0)
-        # A DOF that hardly moves is measured against the largest motion of the same unit.
-        size = np.maximum(size, _NEGLIGIBLE * (same_unit * size).max(axis=1) + 1e-12)
-        errors = np.linalg.norm(proposed - motion, axis=0) / size
+        errors, size = _relative_errors(proposed, motion, dofs)
         errors *= method.remaining_share(errors)
         report(f"iteration {count}, change {errors.max():.2%} (limit {tolerance:.2%})")
         if trace.enabled():
@@ -446,6 +447,16 @@ def _fixed_point(
         f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "
         f"{100 * errors.max():.2g} %. {_ADVICE}"
     )
+
+
+def _relative_errors(proposed: NDArray, motion: NDArray, dofs: Dofs) -> tuple[NDArray, NDArray]:
+    """Return the differences (dofs,) of two motions over the sizes of the first, and those sizes."""
+    units = [dof_unit(dof) for dof in dofs]
+    size = np.linalg.norm(proposed, axis=0)
+    # A DOF that hardly moves is measured against the largest motion of the same unit.
+    largest = (np.equal.outer(units, units) * size).max(axis=1)
+    size = np.maximum(size, _NEGLIGIBLE * largest + 1e-12)
+    return np.linalg.norm(proposed - motion, axis=0) / size, size
 
 
 class _AndersonSteps(_Steps):

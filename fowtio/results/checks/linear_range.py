@@ -55,11 +55,11 @@ def _uncorrected(item: LoadCaseResult, *kinds: str) -> Iterator[Finding]:
     """Report the effects of some kinds that the statistics of a load case lack."""
     for effect in (effect for effect in nonlinearities(item) if effect.kind in kinds):
         results, error = _ERRORS[effect.kind]
-        why = f"; {effect.obstacle}" if effect.obstacle else ""
+        why = f"They are not fully corrected, because {effect.obstacle}."
         yield Finding(
             effect.kind,
             f"{results} in {item.case.name!r} can be {error}, because {effect.cause}."
-            f" They are those of the linear model{why}.",
+            f" {why if effect.obstacle else 'They are those of the linear model.'}",
             size=effect.size,
             channels=effect.channels,
             remedy=None if effect.obstacle else _CORRECT,

@@ -67,7 +67,7 @@ class LargeRotations(Force, NonlinearForce):
         """
         self.turbine = turbine
         self.record = record
-        self.weak = weak
+        self.weak, self.dominant = weak, not weak
         self.dofs = turbine.dofs
         self.names = (*turbine.channels.names, "PtfmRoll", "PtfmPitch", "PtfmYaw")
         self.platform_points, self.platform_masses = _equivalent_point_masses(platform)

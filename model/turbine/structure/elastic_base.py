@@ -223,6 +223,7 @@ class ResidualOnHull(Force, NonlinearForce):
         self.names = force.names
         self.weak = force.weak
         self.repeated = force.repeated
+        self.dominant = force.dominant
         self.dofs = (*force.dofs, *base.modes)
         # The matrix (dofs, dofs + modes) that adds the hull modes to the motion of the tower base.
         self.motion_transformation = base.transformation(force.dofs)
