@@ -20,7 +20,6 @@ from fowtio.cli.options import (
     option,
     presented,
 )
-from fowtio.lazy import joblib
 from fowtio.report.document import Document
 
 app = typer.Typer()
@@ -107,7 +106,7 @@ def contour(
         {
             "Load cases of a site": "site dlc bins return_period plan",
             "Load cases of a table or a record": "cases weibull turbulence",
-            "Analysis": "broken_lines simulate as_is jobs",
+            "Analysis": "broken_lines as_is jobs",
         }
     ),
     epilog=examples(
@@ -153,9 +152,6 @@ def loads(
     broken_lines: Annotated[
         str, option("load cases to repeat without each line: none, governing or all")
     ] = "none",
-    simulate: Annotated[
-        int, option("most nonlinear records of each load case that can change the verdict")
-    ] = 0,
     as_is: Annotated[
         bool,
         typer.Option(
@@ -165,9 +161,7 @@ def loads(
     return_period: Annotated[
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
-    jobs: Annotated[
-        int | None, typer.Option(min=1, help="processes; default: 1, with --simulate all cores")
-    ] = None,
+    jobs: Annotated[int, typer.Option(min=1, help="processes")] = 1,
     figures: FIGURES = True,
     images: IMAGES = False,
     pdf: PDF = False,
@@ -242,7 +236,6 @@ def loads(
     from fowtio.study.site import load_site
     from fowtio.study.study_file import load
 
-    jobs = jobs or (joblib.cpu_count() if simulate else 1)
     if (plan or bins) and (site is None or cases):
         raise typer.BadParameter("--plan and --bins need --site, without --cases")
     options: dict[str, Any] = {
@@ -275,9 +268,7 @@ def loads(
         "tolerance": tolerance and tolerance / 100,
     }
     given = {name: value for name, value in options.items() if value is not None}
-    settings = FatigueSettings(
-        **given, broken_lines=broken_lines, simulations=simulate, as_is=as_is
-    )
+    settings = FatigueSettings(**given, broken_lines=broken_lines, as_is=as_is)
 
     with recording() as record:  # the study and the tables can name further files
         model = build(load(case))

@@ -91,7 +91,6 @@ class _Extras(NamedTuple):
 
     ropes: Sequence[int] | None
     gains: bool
-    simulated: Statistics | None
 
 
 def solve_rows(
@@ -102,14 +101,13 @@ def solve_rows(
     work: Work | None = None,
     *,
     with_gains: bool = False,
-    simulated: Statistics | None = None,
 ) -> list[Row]:
     """Solve load cases, and return for each a `Row` with its statistics or its failure.
 
     Wind speeds are limited to the range of the turbine data. `ropes` are the indices of the fibre
     ropes, or None to omit the mooring loads. `work` runs the tasks and may store their results.
     `with_gains` keeps the `Gains` for interpolation, about 0.3 MB or twenty times the rest of a
-    row. The extremes include the `simulated` ones.
+    row.
 
     Raises
     ------
@@ -118,7 +116,7 @@ def solve_rows(
     """
     work = work or Work()
     cases, _ = within_turbine_data(model, cases)
-    extras = _Extras(ropes, with_gains, simulated)
+    extras = _Extras(ropes, with_gains)
 
     # A task of a worker is a list of groups, and a group has load cases at one operating point.
     # `indices[task][group]` lists their indices in `cases`. The tasks ascend in wind speed.
@@ -260,10 +258,6 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
             locked_loads[case].append(of_any_blade(locked))
 
     for result in iter_results(operating_points, observe):
-        if extras.simulated is not None:
-            enveloped = result.all_statistics.envelope_with([extras.simulated])
-            result = replace(result, all_statistics=enveloped)
-
         alerts = loads_alerts(operating_points.model, [result])
         errors = [alert.message for alert in alerts if alert.severity == ERROR]
         if errors:

@@ -14,20 +14,21 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import assemble_model
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.lifetime.fatigue.tower import stress_utilisations
-from fowtio.lifetime.streaming import Work
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.verdict.bounds import TOWER_STRESS
-from fowtio.lifetime.verdict.simulated import with_simulations
 from fowtio.openfast.runs import find_program, record, run_all, write_runs
 from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, components
-from model.loads.statistics import stack
+from model.loads.statistics import Statistics, stack
 from validation.tools.reference_runs import stored_plan
 from validation.tools.scorecard.report import FOLDER
 
 ROOT = Path(__file__).parents[2]
 RUNS = ROOT / "results/idling_storms"
-DURATION, TRANSIENT = 900.0, 100.0  # s
+DURATION, TRANSIENT, STEP = 900.0, 100.0, 0.05  # s
 STORMS = (  # floater, wind speed [m/s], yaw error [deg], and whether OpenFAST runs it
     ("spar_5mw", 44.0, 12.0, True),
     ("spar_5mw", 36.0, -15.0, False),
@@ -65,11 +66,22 @@ def in_openfast(floater: str, case: fowtio.LoadCase) -> list[float]:
     return [1e3 * values[series.time > TRANSIENT].max() for values in resultants]
 
 
+def simulated(loads: LoadTable) -> Statistics:
+    """Return the statistics of the only load case, with the extremes of one nonlinear record."""
+    (result,) = solve_cases(assemble_model(loads.model, loads.cases, loads.settings))
+    series = simulate_channels(result, Realisation(count=round(DURATION / STEP), step=STEP, seed=1))
+    linear = loads.statistics.take(0)
+    for name in linear.cross_moments:  # a resultant is the magnitude of two channels
+        series[name] = np.hypot(*(series.get(part, 0.0) for part in components(name)))
+    lowest, highest = np.transpose([(series[n].min(), series[n].max()) for n in linear.names])
+    return replace(linear, extreme=highest - linear.mean, extreme_below=linear.mean - lowest)
+
+
 def row(floater: str, speed: float, yaw_error: float, with_openfast: bool) -> list[str]:
     """Return the cells of one storm."""
     case, model = storm(speed, yaw_error), fowtio.build(FOLDER / floater / "study.fowt")
     cells = [f"{floater}, {speed:g} m/s, {yaw_error:g}°".replace("-", "−")]
-    points = assemble_model(model, [case], fowtio.Settings(duration=DURATION))
+    points = assemble_model(model, [case], fowtio.Settings(duration=DURATION).linear)
     try:
         study = fowtio.fatigue_study(points, settings=fowtio.FatigueSettings(as_is=True))
     except fowtio.ModelError:
@@ -78,12 +90,12 @@ def row(floater: str, speed: float, yaw_error: float, with_openfast: bool) -> li
     bound = study.worst_utilisations[TOWER_STRESS].item()
     cells += [stress.doubt or "none", f"{stress.utilisation:.2f}", f"{bound:.2f}"]
 
-    settings = replace(study.settings, simulations=1)
-    _, simulated = with_simulations(study.loads, settings, (), Work())
-    if case not in simulated:
+    try:
+        linear, nonlinear = study.loads.statistics.take(0), simulated(study.loads)
+    except fowtio.ModelError:
         return [*cells, "not converged", "", "", ""]
-    _, linear, nonlinear = simulated[case]
-    utilisation = stress_utilisations(replace(study.loads, statistics=stack([nonlinear])), settings)
+    simulated_loads = replace(study.loads, statistics=stack([nonlinear]))
+    utilisation = stress_utilisations(simulated_loads, study.settings)
     moments = [one.select(MOMENTS).maximum for one in (linear, nonlinear)]
     moments.append(np.array(in_openfast(floater, case) if with_openfast else []))
     texts = (", ".join(f"{moment / 1e6:.3g}" for moment in pair) for pair in moments)

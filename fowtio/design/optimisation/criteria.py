@@ -110,7 +110,7 @@ def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
     """
     table = loads.loads
     others = tuple(alert for alert in table.alerts if alert.code not in _LARGE_MOTIONS.codes)
-    if_small = at_worst(replace(table, alerts=others), {})
+    if_small = at_worst(replace(table, alerts=others))
     factors = np.full(len(table.cases), _LARGE_MOTIONS.extreme_factor)
     small, large = (
         bounds.utilisations(extremes, loads.settings, loads.strengths)

@@ -71,9 +71,6 @@ class FatigueSettings(MooringSettings):
     tolerance : float
         Bound of the relative error of the lifetime DELs of a hindcast or a long table, whose rows
         are interpolated; 0 solves every row.
-    simulations : int
-        Largest number of nonlinear records of each load case that can change the verdict. Its
-        extreme is then the larger of the linear one and their mean.
     as_is : bool
         Keep the physics of the deck, instead of adding line dynamics, wave drift, tower drag and
         locked degrees of freedom. The criteria that need them then cannot pass.
@@ -113,7 +110,6 @@ class FatigueSettings(MooringSettings):
     points: int = 36
     method: str = RAINFLOW
     tolerance: float = 0.01
-    simulations: int = 0
     as_is: bool = False
 
     def __post_init__(self) -> None:
@@ -122,8 +118,6 @@ class FatigueSettings(MooringSettings):
         for label, value in (("tolerance", self.tolerance), ("margin", self.frequency_margin)):
             if not 0 <= value < 1:
                 raise ModelError(f"the {label} is {100 * value:g} %, expected 0 to 100 %")
-        if self.simulations < 0:
-            raise ModelError(f"the number of simulations is {self.simulations}, expected 0 or more")
         require_positive("life", self.years)
         for name in _POSITIVE:
             require_positive(name, getattr(self, name))

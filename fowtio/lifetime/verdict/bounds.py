@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
-from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import stress_utilisations
 from fowtio.lifetime.load_cases import for_extremes
@@ -24,14 +22,6 @@ from model.mooring.system import tension_names
 
 TOWER_STRESS, LINE_TENSION, AIR_GAP = "Tower stress", "Line tension", "Air gap"
 MOTIONS = {"Offset": OFFSET, "Heel": HEEL, "Nacelle acceleration": NACELLE_ACCELERATION}
-
-
-class SimulatedCase(NamedTuple):
-    """The statistics of a load case without and with the mean extremes of some `records`."""
-
-    records: int
-    linear: Statistics
-    nonlinear: Statistics
 
 
 def utilisations(
@@ -67,32 +57,13 @@ def utilisations(
     return found
 
 
-def at_worst(loads: LoadTable, simulated: Mapping[LoadCase, SimulatedCase]) -> LoadTable:
+def at_worst(loads: LoadTable) -> LoadTable:
     """Return a table with the largest extremes that the deficits of known size allow."""
     for deficit in DEFICITS:
         if np.isfinite(deficit.extreme_factor) and (flagged := set(deficit.cases(loads))):
-            factors = [_factor(deficit, c, simulated) if c in flagged else 1.0 for c in loads.cases]
+            factors = [deficit.extreme_factor if c in flagged else 1.0 for c in loads.cases]
             loads = widened(loads, np.array(factors), deficit)
     return loads
-
-
-def _factor(deficit: Deficit, case: LoadCase, simulated: Mapping[LoadCase, SimulatedCase]) -> float:
-    """Return the factor on the dynamic loads that a deficit still allows in a load case."""
-    if deficit.is_simulated and case in simulated:
-        return 1.0
-    if not deficit.shakes_tower_top:
-        return deficit.extreme_factor
-    # The stall depends on the wind and the rotor, so a simulation also holds in other seas.
-    measured = [
-        float(_top_moment(run.nonlinear) / _top_moment(run.linear))
-        for other, run in simulated.items()
-        if _inflow(other) == _inflow(case)
-    ]
-    return max(*measured, 1.0) if measured else deficit.extreme_factor
-
-
-def _inflow(case: LoadCase) -> tuple:
-    return case.wind_speed, case.turbulence, case.shear, case.parked
 
 
 def _top_moment(statistics: Statistics) -> np.ndarray:
@@ -101,16 +72,16 @@ def _top_moment(statistics: Statistics) -> np.ndarray:
     return np.maximum(moments.extreme, moments.extreme_below).max(axis=-1)
 
 
-def widened(loads: LoadTable, factors: np.ndarray, deficit: Deficit | None = None) -> LoadTable:
+def widened(loads: LoadTable, factors: np.ndarray, deficit: Deficit) -> LoadTable:
     """Return a table whose extremes lie farther from the means, by `factors` (load cases,).
 
-    They apply to the channels of a `deficit`, or else to all.
+    They apply to the channels of the `deficit`.
     """
     statistics = loads.statistics
-    is_affected = [deficit is None or deficit.in_extreme(name) for name in statistics.names]
+    is_affected = [deficit.in_extreme(name) for name in statistics.names]
     dynamic = np.array([statistics.extreme, statistics.extreme_below])
     wide = dynamic * np.where(is_affected, factors[:, None], 1.0)
-    if deficit is not None and deficit.shakes_tower_top:
+    if deficit.shakes_tower_top:
         # The inertia of the nacelle takes up the forces of vibrating blades, so only their moment
         # reaches the tower. It does not grow downwards, and is independent of the other loads.
         vibration = np.sqrt(factors**2 - 1) * _top_moment(statistics)

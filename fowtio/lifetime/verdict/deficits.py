@@ -6,7 +6,7 @@ docs/reference/design_criteria.md lists them with the evidence for their sizes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import numpy as np
@@ -20,13 +20,13 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.design_physics import FIRST_TOWER_MODES, has_slow_drift, locked
 from model.catalogue import Location, definition
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.settings import Settings
 from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
 from model.sizing.floater import has_tendons
 from model.turbine.structure.kinematics import ACCELERATIONS
 
-FAILED_SIMULATION = "failed_simulation"
-SIMULATE, OPENFAST = "fowtio loads --simulate 6", "fowtio openfast"
+CORRECTION, OPENFAST = "NonlinearRecords true", "fowtio openfast"
 MINOR_DAMAGE = 0.1  # share of a damage that load cases with a deficit may have
 
 _NACELLE = {*ACCELERATIONS, NACELLE_ACCELERATION}
@@ -54,8 +54,8 @@ class Deficit:
         The largest factors on the distance of an extreme from the mean, and on a DEL.
     shakes_tower_top : bool
         Whether the tower gets only the additional moment at its top; see `bounds.widened`.
-    is_simulated : bool
-        Whether a simulation of the model has the effect.
+    is_correctable : bool
+        Whether nonlinear records have the effect. It then remains only if they are off or fail.
     """
 
     name: str
@@ -68,14 +68,21 @@ class Deficit:
     extreme_factor: float = np.inf
     del_factor: float = np.inf
     shakes_tower_top: bool = False
-    is_simulated: bool = False
+    is_correctable: bool = False
 
     def cases(self, loads: LoadTable) -> list[LoadCase]:
         """Return the load cases that have this deficit."""
         if self.is_omitted is not None:
             return [case for case in loads.cases if self.is_omitted(loads.model, case)]
-        names = warned(loads, self.codes)
+        warnings = (a for a in loads.alerts if a.code in self.codes and a.severity == WARNING)
+        names = {name for alert in warnings for name in alert.states}
         return [case for case in loads.cases if case.name in names and case.shutdown is None]
+
+    def command(self, settings: Settings) -> str:
+        """Return what settles this deficit in results that have these settings."""
+        if self.is_correctable and not settings.nonlinear_records:
+            return CORRECTION
+        return self.remedy or OPENFAST
 
 
 def _is_line(channel: str) -> bool:
@@ -142,7 +149,6 @@ DEFICITS = (
         size="Their vibration can make the dynamic loads at the tower top ten times as large.",
         extreme_factor=10.0,
         shakes_tower_top=True,
-        is_simulated=True,
     ),
     Deficit(
         name="gusts stall the blades",
@@ -152,7 +158,6 @@ DEFICITS = (
         size="In bursts, the dynamic loads at the tower top can be five times as large.",
         extreme_factor=5.0,
         shakes_tower_top=True,
-        is_simulated=True,
     ),
     Deficit(
         name="generic rotor in a storm",
@@ -170,23 +175,16 @@ DEFICITS = (
         size="The tensions can be a third too low, and their dynamic part by half.",
         extreme_factor=2.0,
         del_factor=2.0,
-        is_simulated=True,
+        is_correctable=True,
     ),
     Deficit(
         name="a line changes its shape",
-        codes=("line_shape", "fixed_line_shape"),
+        codes=("line_shape",),
         in_extreme=_never,
         in_damage=_is_line,
         size="The DELs can be a fifth too low.",
         del_factor=1.25,
-    ),
-    Deficit(
-        name="rare large offsets",
-        codes=("rare_offsets",),
-        in_extreme=_never,
-        in_damage=_is_line,
-        size="Over many hours, the DELs can be a tenth too low.",
-        del_factor=1.25,
+        is_correctable=True,
     ),
     Deficit(
         name="a line goes slack",
@@ -202,7 +200,7 @@ DEFICITS = (
         in_damage=_always,
         size="The dynamic part of a motion can be three times as large, and that of a load twice.",
         extreme_factor=3.0,
-        is_simulated=True,
+        is_correctable=True,
     ),
     Deficit(
         name="no line dynamics",
@@ -280,22 +278,15 @@ class LowerBounds:
     command: str
 
 
-def lower_bounds(
-    loads: LoadTable, design: DesignLoads, simulated: Collection[LoadCase]
-) -> Iterator[LowerBounds]:
+def lower_bounds(loads: LoadTable, design: DesignLoads) -> Iterator[LowerBounds]:
     """Yield the deficits that concern a design extreme, or more than a minor part of a damage.
 
-    A load case counts for the extremes if it has a safety factor or governs one. The extremes of
-    the `simulated` ones have the effects that a simulation includes.
+    A load case counts for the extremes if it has a safety factor or governs one.
     """
     governing = {extreme.case for extreme in design.governing_extremes.values()}
-    not_simulated = warned(loads, (FAILED_SIMULATION,))
     for deficit in DEFICITS:
         cases = deficit.cases(loads)
         severe = [case for case in cases if case.safety or case in governing]
-        if deficit.is_simulated:
-            severe = [case for case in severe if case not in simulated]
-        can_be_simulated = deficit.is_simulated and not_simulated.isdisjoint(c.name for c in severe)
         extremes = tuple(filter(deficit.in_extreme, design.channels)) if severe else ()
 
         flagged = set(cases)
@@ -308,13 +299,5 @@ def lower_bounds(
                 cases=tuple(cases if damages else severe),
                 extremes=extremes,
                 damages=damages,
-                # The DELs of `loads` stay linear.
-                command=deficit.remedy
-                or (SIMULATE if can_be_simulated and not damages else OPENFAST),
+                command=deficit.command(loads.settings),
             )
-
-
-def warned(loads: LoadTable, codes: tuple[str, ...]) -> set[str]:
-    """Return the names of the load cases that have a warning with one of these codes."""
-    warnings = (a for a in loads.alerts if a.code in codes and a.severity == WARNING)
-    return {name for alert in warnings for name in alert.states}

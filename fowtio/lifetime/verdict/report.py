@@ -45,7 +45,6 @@ from fowtio.results.tables import assumptions, method_assumptions, settings_tabl
 from fowtio.study.design_physics import ADDED
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS
 
-_SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Without safety factors"))
 _LIMITS = (
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
     " one load case to the next are not counted.",
@@ -137,7 +136,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
             verdict_table(study.criteria.values(), lambda governing: governing.name),
             advice,
             " ".join([directions, *added]),
-            *(_main_rows(study, sheets[name], title) for name, title in _SUMMARY if name in sheets),
+            _main_loads(study, sheets["Design loads"]),
         ],
         details=[
             *(
@@ -162,10 +161,10 @@ def next_steps(study: FatigueStudy) -> Bullets:
     return Bullets("Next steps", [f"{row.name}: {row.advice}" for row in advised])
 
 
-def _main_rows(study: FatigueStudy, table: Table, title: str) -> Table:
+def _main_loads(study: FatigueStudy, table: Table) -> Table:
     main = (*tower_moments(study.loads.model), *ROTOR_LOADS)
     rows = tuple(row for row in table.rows if row[0] in main)
-    return replace(table, title=title, rows=rows, note="")
+    return replace(table, title="Main loads", rows=rows, note="")
 
 
 def _input_files(study: FatigueStudy) -> list[Path]:
@@ -234,7 +233,6 @@ def _sections(
             [_deficits(study), *map(sheets.get, ("Design loads", "Long-term extremes"))],
         ),
         Section("Extreme and contemporaneous loads", extremes and [_CONTEMPORANEOUS, *extremes]),
-        Section("Simulated extremes", [sheets.get("Simulated extremes")]),
         Section("Power production", [_energy_sentence(study), *production]),
         Section("Fatigue", [Figures(["design", "hindcast_damage"])]),
         Section("Tower", [Figures(["tower"])]),
@@ -328,10 +326,6 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         ],
         "by_wind_speed": study.by_wind_speed and _by_wind_speed(study.by_wind_speed),
         "annual_energy": study.annual_energy,
-        "simulated": {
-            name: {"linear": e.linear, "nonlinear": e.nonlinear, "load_case": e.case.name}
-            for name, e in study.simulated.items()
-        },
         "tower": _tower(study),
         "stability": study.stability and vars(study.stability),
         "notes": notes,
@@ -395,7 +389,6 @@ _UNITS = {
     "return_period": "years",
     "ultimate": "that of each channel",
     "design": "that of each channel",
-    "simulated": "that of each channel",
     "hindcast": "that of each channel; classes as in their quantities",
 }
 
@@ -511,8 +504,6 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
         sheets["Lower bounds"] = tables.deficit_table(study.lower_bounds)
     if any(study.design.design_cases):
         sheets["Extremes"] = tables.extremes_table(study.design)
-    if study.simulated:
-        sheets["Simulated extremes"] = tables.simulated_table(study)
     if study.by_wind_speed is not None:
         sheets["Production"] = tables.production_table(study.by_wind_speed)
         sheets["By wind speed"] = tables.wind_table(study.by_wind_speed)

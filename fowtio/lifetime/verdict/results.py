@@ -26,10 +26,9 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.sections import section_channels
-from fowtio.lifetime.verdict.bounds import SimulatedCase, at_worst, utilisations
+from fowtio.lifetime.verdict.bounds import at_worst, utilisations
 from fowtio.lifetime.verdict.by_wind_speed import WindStatistics, wind_statistics
 from fowtio.lifetime.verdict.deficits import LowerBounds, lower_bounds
-from fowtio.lifetime.verdict.simulated import SimulatedExtreme, largest_simulated
 from fowtio.lifetime.verdict.stability import floater_stability
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.site import Site
@@ -70,8 +69,6 @@ class LifetimeLoads:
         Further results if the load cases are those of a hindcast record.
     interpolation : Interpolation, or None
         None if all rows were solved. Otherwise the hours in `loads` stand for all rows.
-    simulated_cases : dict of LoadCase to SimulatedCase
-        Empty without `FatigueSettings.simulations`.
     site_alerts : tuple of Alert
         How the site and the load cases differ from what the model and settings cover.
     """
@@ -87,7 +84,6 @@ class LifetimeLoads:
     lines: tuple[LineFatigue, ...]
     moorings: MooringChecks | None
     ultimate: UltimateLoads | None
-    simulated_cases: dict[LoadCase, SimulatedCase]
     hindcast: HindcastLoads | None = None
     interpolation: Interpolation | None = None
     site_alerts: tuple[Alert, ...] = ()
@@ -207,18 +203,12 @@ class LifetimeLoads:
     @cached_property
     def lower_bounds(self) -> tuple[LowerBounds, ...]:
         """The known deficits of the model, with the results that each can make too low."""
-        return tuple(lower_bounds(self.loads, self.design, self.simulated_cases))
+        return tuple(lower_bounds(self.loads, self.design))
 
     @cached_property
     def worst_utilisations(self) -> dict[str, np.ndarray]:
         """The utilisations (load cases,) by criterion if the deficits have their largest size."""
-        worst = at_worst(self.loads, self.simulated_cases)
-        return utilisations(worst, self.settings, self.strengths)
-
-    @cached_property
-    def simulated(self) -> dict[str, SimulatedExtreme]:
-        """The linear and the nonlinear extreme of each channel in the simulated load cases."""
-        return largest_simulated(self.simulated_cases)
+        return utilisations(at_worst(self.loads), self.settings, self.strengths)
 
     @cached_property
     def by_wind_speed(self) -> WindStatistics | None:

@@ -8,7 +8,7 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.alerts import FAILED, INFO, Alert, Verdict, by_severity
+from fowtio.alerts import INFO, Alert, Verdict, by_severity
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
@@ -40,7 +40,6 @@ from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength, line_strengths, strength_alerts
 from fowtio.lifetime.streaming import Work
-from fowtio.lifetime.verdict.bounds import SimulatedCase
 from fowtio.lifetime.verdict.criteria import (
     Criterion,
     design_criteria,
@@ -49,7 +48,6 @@ from fowtio.lifetime.verdict.criteria import (
 )
 from fowtio.lifetime.verdict.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.verdict.results import LifetimeLoads
-from fowtio.lifetime.verdict.simulated import with_simulations
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
 from fowtio.results.checks import site_alerts
@@ -210,21 +208,15 @@ def fatigue_study(
     _, wind_range_alerts = within_turbine_data(model, loads.all_cases)
     alerts += wind_range_alerts
 
-    assess = partial(
-        _assessed,
+    result = _assessed(
         settings,
         strengths,
+        loads,
         site=site,
         directions=directions,
         return_period=return_period,
         work=work,
     )
-    result = assess(loads, {})
-    if settings.simulations:
-        fails = result.verdict.result == FAILED
-        result = assess(
-            *with_simulations(loads, settings, strengths, work or Work(), design_fails=fails)
-        )
     alerts = (*additions, *stale, *alerts_of_site, *alerts, *result.site_alerts)
     return replace(result, hindcast=hindcast, interpolation=interpolation, site_alerts=alerts)
 
@@ -233,7 +225,6 @@ def _assessed(
     settings: FatigueSettings,
     strengths: tuple[LineStrength, ...],
     loads: LoadTable,
-    simulated: dict[LoadCase, SimulatedCase],
     *,
     site: Site | None,
     directions: Directions,
@@ -261,7 +252,6 @@ def _assessed(
         settings=settings,
         loads=loads,
         design=design,
-        simulated_cases=simulated,
         directions=directions,
         stations=fatigue.stations,
         strengths=strengths,

@@ -410,26 +410,6 @@ def wind_table(table: WindStatistics) -> Table:
     return table_of("by_wind_speed", "Statistics over the wind speed", cells, note)
 
 
-def simulated_table(study: LifetimeLoads) -> Table:
-    """Return the linear and the nonlinear extreme of every channel in the simulated load cases."""
-    extremes = study.simulated.values()
-    units, factors = _display_units([extreme.unit for extreme in extremes])
-    cells: dict[str, Iterable] = {
-        "Channel": study.simulated,
-        "Unit": units,
-        "Linear": factors * [extreme.linear for extreme in extremes],
-        "Nonlinear": factors * [extreme.nonlinear for extreme in extremes],
-        "Load case": [extreme.case.name for extreme in extremes],
-        "Records": [study.simulated_cases[extreme.case].records for extreme in extremes],
-    }
-    note = (
-        "Without safety factors. The nonlinear extreme is the mean of"
-        " its records; that of one record scatters by about"
-        " 8 % of its distance from the mean. Design loads and verdict take the larger value."
-    )
-    return table_of("simulated", "Simulated extremes", cells, note)
-
-
 def extremes_table(design: DesignLoads) -> Table:
     """Return the factored extremes of every channel in every design load case."""
 

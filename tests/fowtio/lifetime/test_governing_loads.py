@@ -8,18 +8,15 @@ import pytest
 
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED, WARNING, Alert
-from fowtio.errors import ModelError
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
-from fowtio.lifetime.verdict.bounds import SimulatedCase, at_worst
-from fowtio.lifetime.verdict.deficits import DEFICITS, OPENFAST, SIMULATE
+from fowtio.lifetime.verdict.deficits import CORRECTION, DEFICITS, OPENFAST
 from fowtio.lifetime.verdict.report import fatigue_document
-from fowtio.lifetime.verdict.simulated import critical_cases
 from fowtio.study.line_strength import LineSpecification
 from model.loads.fatigue import TubeSection
-from model.loads.resultants import COMPONENTS, OFFSET
+from model.loads.resultants import COMPONENTS
 from tests.support import ROOT
 from tests.support.models import shared_model
 
@@ -80,8 +77,8 @@ def test_a_fatigue_load_case_governs_as_if_it_had_the_normal_factor(model, lifet
 
 def warned(lifetime, code, state, **settings):
     """Return the lifetime as if one of its load cases had a warning."""
-    alerts = [Alert(severity=WARNING, code=c, message="", states=(state,)) for c in code.split()]
-    loads = replace(lifetime.loads, alerts=(*lifetime.loads.alerts, *alerts))
+    alert = Alert(severity=WARNING, code=code, message="", states=(state,))
+    loads = replace(lifetime.loads, alerts=(*lifetime.loads.alerts, alert))
     return replace(lifetime, loads=loads, settings=replace(lifetime.settings, **settings))
 
 
@@ -152,19 +149,11 @@ def test_an_operating_turbine_cannot_pass_without_a_controller(lifetime):
     assert lifetime.criteria["Offset"].result == ATTENTION
 
 
-def simulated(study):
-    """Return a study of one load case as if six records had confirmed its extremes."""
-    statistics = study.loads.statistics.take(0)
-    return replace(study, simulated_cases={HS_9: SimulatedCase(6, statistics, statistics)})
-
-
 def test_a_deficit_prevents_a_pass_only_if_it_can_change_the_verdict(storm):
     far, near = (warned(storm, "large_motion", "storm", offset_limit=m) for m in (40.0, 12.0))
     assert far.criteria["Offset"].result == PASSED
     assert far.criteria["Offset"].doubt == "lower bound: large motions"
     assert near.criteria["Offset"].result == ATTENTION
-    assert SIMULATE in near.criteria["Offset"].advice
-    assert simulated(near).criteria["Offset"].result == PASSED
 
 
 def test_large_motions_make_every_load_a_lower_bound(storm):
@@ -175,67 +164,23 @@ def test_large_motions_make_every_load_a_lower_bound(storm):
 
 
 @pytest.mark.parametrize(
-    ("code", "name"), [("slack_line", "Line tension"), ("large_motion failed_simulation", "Offset")]
+    ("code", "name", "has_records", "remedy"),
+    [
+        ("slack_line", "Line tension", False, OPENFAST),
+        ("edgewise", "Nacelle acceleration", False, OPENFAST),
+        ("large_motion", "Offset", True, OPENFAST),
+        ("large_motion", "Offset", False, CORRECTION),
+    ],
 )
-def test_what_no_simulation_settles_is_handed_over(storm, code, name):
-    flagged = warned(storm, code, "storm", offset_limit=12.0)
+def test_what_no_correction_settles_is_handed_over(storm, code, name, has_records, remedy):
+    limit = 1.1 * storm.criteria["Nacelle acceleration"].value
+    flagged = warned(storm, code, "storm", offset_limit=12.0, acceleration_limit=limit)
+    settings = replace(storm.loads.settings, nonlinear_records=has_records)
+    flagged = replace(flagged, loads=replace(flagged.loads, settings=settings))
     assert flagged.criteria[name].result == ATTENTION
-    assert OPENFAST in flagged.criteria[name].advice
-    assert hand_over(flagged).unsettled == ("storm",)
-
-
-def test_simulations_end_when_the_verdict_cannot_change(storm):
-    def critical(study):
-        return critical_cases(study.loads, study.settings, study.strengths, study.simulated_cases)
-
-    offset = storm.criteria["Offset"].value
-    assert critical(warned(storm, "", "", simulations=8, offset_limit=1.1 * offset)) == {
-        "Offset": HS_9
-    }
-    for margin, is_open in ((0.5, False), (0.98, True), (1.02, True), (1.5, False)):
-        study = simulated(warned(storm, "", "", simulations=8, offset_limit=margin * offset))
-        assert bool(critical(study)) == is_open
-        inputs = study.loads, study.settings, study.strengths, study.simulated_cases
-        assert not critical_cases(*inputs, design_fails=True)
-
-
-@pytest.mark.parametrize(("most", "is_open"), [(6, False), (50, True)])
-def test_the_last_record_moves_the_mean_less_than_many_would(storm, most, is_open):
-    """After five records, a scatter of 20 % leaves 3.7 % for a sixth, and 8.5 % for 45 more."""
-    offset = storm.loads.statistics.take(storm.loads.cases.index(HS_9))[OFFSET]
-    limit = offset.expected_maximum + 0.06 * (offset.expected_maximum - offset.mean)
-    study = simulated(warned(storm, "", "", simulations=most, offset_limit=limit))
-    runs = {case: run._replace(records=5) for case, run in study.simulated_cases.items()}
-    assert bool(critical_cases(study.loads, study.settings, study.strengths, runs)) == is_open
-
-
-@pytest.mark.extended
-def test_a_simulation_that_fails_is_a_warning_and_settles_nothing(storm, monkeypatch):
-    def diverge(*_):
-        raise ModelError("the iteration diverges")
-
-    monkeypatch.setattr("fowtio.lifetime.verdict.simulated.simulated_extremes", diverge)
-    settings = replace(storm.settings, simulations=1)
-    found = fowtio.fatigue_study(storm.loads.model, cases=[HS_9], settings=settings)
-    (alert,) = (alert for alert in found.alerts if alert.code == "failed_simulation")
-    assert "the iteration diverges" in alert.message
-    assert not found.simulated_cases
-    assert found.criteria["Offset"].value == pytest.approx(storm.criteria["Offset"].value)
-
-
-@pytest.mark.parametrize(("wind_speed", "factor"), [(0.0, 1.5), (5.0, 5.0)])
-def test_a_simulated_stall_also_bounds_other_seas_in_the_same_wind(storm, wind_speed, factor):
-    """In another wind, the factor of the deficit remains."""
-    loads = warned(storm, "blade_stall", "storm").loads
-    linear = loads.statistics.take(0)
-    nonlinear = replace(
-        linear, extreme=1.5 * linear.extreme, extreme_below=1.5 * linear.extreme_below
-    )
-    other = replace(HS_9, name="other", sea=STORM.sea, wind_speed=wind_speed)
-    worst = at_worst(loads, {other: SimulatedCase(6, linear, nonlinear)}).statistics.take(0)
-    k = linear.index("YawBrMyp")
-    found, before = (max(s.extreme[k], s.extreme_below[k]) for s in (worst, linear))
-    assert found == pytest.approx(factor * before)
+    assert remedy in flagged.criteria[name].advice
+    assert flagged.criteria[name].for_openfast == (HS_9 if remedy == OPENFAST else None)
+    assert remedy != OPENFAST or hand_over(flagged).unsettled == ("storm",)
 
 
 def test_a_deficit_does_not_excuse_a_failure(storm):
@@ -260,7 +205,7 @@ def test_the_advised_wall_bears_the_stress(storm):
 
 
 @pytest.mark.parametrize(("state", "is_marked"), [("rated", True), ("storm", False)])
-@pytest.mark.parametrize(("code", "channel"), [("edgewise", "TwrBsMyt"), ("rare_offsets", "T[2]")])
+@pytest.mark.parametrize(("code", "channel"), [("edgewise", "TwrBsMyt"), ("line_shape", "T[2]")])
 def test_a_deficit_marks_the_damage_only_of_load_cases_with_hours(
     lifetime, code, channel, state, is_marked
 ):
@@ -270,7 +215,7 @@ def test_a_deficit_marks_the_damage_only_of_load_cases_with_hours(
 
 
 @pytest.mark.parametrize(
-    ("code", "load_case"), [("rare_offsets", "barge_5mw_low"), ("taut_line", "semi_10mw_storm")]
+    ("code", "load_case"), [("taut_line", "barge_5mw_low"), ("taut_line", "semi_10mw_storm")]
 )
 def test_the_factor_on_a_del_covers_the_error_against_openfast(code, load_case):
     (deficit,) = (deficit for deficit in DEFICITS if code in deficit.codes)

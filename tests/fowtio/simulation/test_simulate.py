@@ -82,26 +82,6 @@ def test_random_wind_does_not_repeat_with_given_waves(oc4_folder):
     assert np.std(wind[400:] - wind[:-400]) > 0.5 * wind.std()
 
 
-@pytest.mark.extended
-def test_design_loads_take_the_larger_of_linear_and_simulated_extremes(parked):
-    sea = fowtio.SeaState(significant_height=7.0, peak_period=12.0, heading=0.5)
-    case = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=sea, safety=1.35)
-    results = fowtio.analyse(parked, [case], fowtio.Settings(duration=600.0))
-    settings = fowtio.FatigueSettings(simulations=1, as_is=True)
-    lifetime = fowtio.fatigue_study(results, settings=settings)
-    series = fowtio.simulate(parked, case, duration=600.0, step=0.05)
-    design, exceeded = lifetime.design, 0
-    for name in ("TwrBsFxt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "YawBrMyp"):
-        found = lifetime.simulated[name]
-        assert found.linear == pytest.approx(results[0].statistics.select([name]).largest[0])
-        # The two analyses have slightly different frequency grids.
-        assert abs(found.nonlinear) == pytest.approx(1e3 * np.abs(series.channel(name)).max(), 0.01)
-        larger = max(abs(found.linear), abs(found.nonlinear))
-        assert abs(design.extreme[0, design.channels.index(name)]) == pytest.approx(1.35 * larger)
-        exceeded += larger > abs(found.linear)
-    assert exceeded
-
-
 def test_a_short_series_keeps_its_largest_cycle():
     """The ranges are 9 and 1; the series begins and ends on slopes of the large cycle."""
     series = np.array([[0.0], [5.0], [1.0], [2.0], [-4.0], [-1.0]])
