@@ -76,6 +76,13 @@ class LoadTable:
         return any(case.safety for case in self.cases)
 
     @cached_property
+    def corrected(self) -> dict[LoadCase, tuple[str, ...]]:
+        """The load cases beyond the linear range, with the channels that nonlinear records gave."""
+        alerts = (alert for alert in self.alerts if alert.code == "corrected")
+        channels = {name: alert.channels for alert in alerts for name in alert.states}
+        return {case: channels[case.name] for case in self.cases if case.name in channels}
+
+    @cached_property
     def year(self) -> float:
         """Hours of a year, or of all load cases if they have more."""
         return max(HOURS_PER_YEAR, sum(case.hours for case in self.all_cases))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import compress
 from pathlib import Path
 
 from fowtio.alerts import INFO, has_errors, notes_of
@@ -43,7 +44,9 @@ from fowtio.results.inputs import input_files
 from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
 from fowtio.results.tables import assumptions, method_assumptions, settings_table, tower_moments
 from fowtio.study.design_physics import ADDED
+from model.loads.resultants import BASE_MOMENT
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS
+from model.mooring.channels import is_tension
 
 _LIMITS = (
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
@@ -61,7 +64,8 @@ _LIMITS = (
 )
 _METHOD = (
     "The loads are those of a coupled model in the frequency domain, which is linearised in each"
-    " load case. Waves and wind are uncorrelated."
+    " load case. Nonlinear records correct the load cases that the notes of the tables name. Waves"
+    " and wind are uncorrelated."
 )
 _SHUTDOWNS = (
     f"A shutdown is simulated in {SHUTDOWN_SEEDS} random seas, and its extremes are the means of"
@@ -95,7 +99,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
     assumed = _assumptions(study)
     sheets = _tables(study, [*assumed, *study.notes])  # by name
     # The tables of contemporaneous loads share one sheet, which follows the design loads.
-    extremes = list(tables.section_tables(study.extreme_table, study.design))
+    extremes = list(tables.section_tables(study))
     workbook = [(name, [table]) for name, table in sheets.items()]
     workbook.insert(list(sheets).index("Design loads") + 1, ("Contemporaneous loads", extremes))
     if study.markov_matrices:
@@ -113,6 +117,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
     added = [alert.message for alert in study.site_alerts if alert.code == ADDED]
     directions = study.directions.statement(study.loads.all_cases)
     scope = " ".join([scope_sentence(_coverage(study)), directions, *missing, *added])
+    correction = tables.correction_note(study.loads, study.design.channels)
     advice = next_steps(study)
     # The row of the frequency margin gives the tower's frequency in operation, if there is any.
     has_tower_frequency = bool(study.criteria["Frequency margin"].where)
@@ -135,7 +140,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
             advice,
-            " ".join([directions, *added]),
+            " ".join(filter(None, [directions, *added, correction])),
             _main_loads(study, sheets["Design loads"]),
         ],
         details=[
@@ -300,6 +305,10 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
             {"deficit": b.deficit.name, "extremes": b.extremes, "damages": b.damages}
             | {"load_cases": [case.name for case in b.cases], "command": b.command}
             for b in study.lower_bounds
+        ],
+        "corrected": [
+            {"load_case": case.name, "channels": channels}
+            for case, channels in study.loads.corrected.items()
         ],
         "directions": {
             "chosen": study.directions.are_chosen,
@@ -529,4 +538,19 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
         sheets["Failed load cases"] = tables.failure_table(study.loads)
     sheets["Settings"] = settings_table(study.loads.settings)
     sheets["Notes"] = tables.notes_table(study.alerts, assumed)
+    for name, channels in _channels_by_sheet(study).items():
+        if name in sheets:
+            sheets[name] = tables.with_correction_note(sheets[name], study.loads, channels)
     return sheets
+
+
+def _channels_by_sheet(study: FatigueStudy) -> dict[str, Sequence[str]]:
+    """Return the channels behind each table of extremes or fatigue loads."""
+    channels = study.design.channels
+    tensions = list(compress(channels, is_tension(channels)))
+    of_all = "Design loads", "Extremes", "Ultimate loads", "Long-term extremes", "By wind speed"
+    return {
+        **dict.fromkeys(of_all, channels),
+        **dict.fromkeys(("Mooring lines", "Anchors"), tensions),
+        "Tower": [BASE_MOMENT],
+    }

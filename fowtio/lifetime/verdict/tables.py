@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import compress, groupby
 
 import numpy as np
 
 from fowtio.alerts import Alert
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.lifetime.extremes.design_loads import DesignLoads
-from fowtio.lifetime.extremes.extreme_table import SectionExtreme
 from fowtio.lifetime.extremes.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.basis import listed_cases, total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.members import fatigue_life, two_digits
@@ -38,7 +39,8 @@ from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.environment.metocean.contours import highest_sea
 from model.environment.metocean.joint_distribution import WIND, marginal_mean
-from model.loads.resultants import BASE_MOMENT
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
+from model.mooring.channels import is_tension
 
 MEGA = 1e-6
 
@@ -47,6 +49,30 @@ def _display_units(units: Sequence[str]) -> tuple[tuple[str, ...], np.ndarray]:
     """Return the units (c) of channels in reports, and the factors (c,) from SI."""
     shown, factors = zip(*map(display_unit, units), strict=True)
     return shown, np.array(factors)
+
+
+def correction_note(loads: LoadTable, channels: Collection[str]) -> str:
+    """Return in which load cases nonlinear records correct some `channels`; empty if in none."""
+    shown = set(channels)
+    by_subject: dict[str, list[LoadCase]] = defaultdict(list)
+    for case, corrected in loads.corrected.items():
+        if affected := shown.intersection(corrected):
+            by_subject[_subject(affected)].append(case)
+    parts = [f"{subject} in {listed_cases(cases)}" for subject, cases in by_subject.items()]
+    return f"Nonlinear records correct {', and '.join(parts)}." if parts else ""
+
+
+def _subject(channels: Collection[str]) -> str:
+    """Return a short name for corrected channels."""
+    others = {name for name in channels if not is_tension([name])}
+    if not others:
+        return "the tensions"
+    return "the tensions and offsets" if others <= {OFFSET, *COMPONENTS[OFFSET]} else "the results"
+
+
+def with_correction_note(table: Table, loads: LoadTable, channels: Collection[str]) -> Table:
+    """Return a table of some `channels` with their `correction_note`."""
+    return replace(table, note=f"{table.note} {correction_note(loads, channels)}".strip())
 
 
 def basis_table(study: LifetimeLoads) -> Table:
@@ -187,6 +213,8 @@ def case_table(study: LifetimeLoads) -> Table:
         base = study.stations[0].damage
         cells["Damage at the weakest station [:.3e]"] = study.tower.by_case[:, study.worst]
         cells["Damage [:.3e]"] = base.by_case[:, base.total.argmax()]
+    if corrected := loads.corrected:
+        cells["Corrected"] = [_subject(corrected[c]) if c in corrected else None for c in cases]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     if study.has_tower_damage:
         note += " The damages are without the design fatigue factor."
@@ -267,8 +295,10 @@ def cycle_tables(study: LifetimeLoads) -> tuple[Table, list[Table]]:
             f"{name}: {channel_label(name)} in {unit}, cycles in {study.settings.years:g} years,"
             f" Wöhler exponent {matrix.exponent:g}"
         )
-        matrices.append(table_of("markov", title, cells, note))
-    return table_of("load_spectra", "Load spectra", transposed(spectra), note), matrices
+        matrix_table = table_of("markov", title, cells, note)
+        matrices.append(with_correction_note(matrix_table, study.loads, [name]))
+    table = table_of("load_spectra", "Load spectra", transposed(spectra), note)
+    return with_correction_note(table, study.loads, study.markov_matrices), matrices
 
 
 def failure_table(loads: LoadTable) -> Table:
@@ -349,13 +379,13 @@ def design_table(
     return replace(table, rows=tuple(compress(table.rows, is_load)))
 
 
-def section_tables(extremes: Sequence[SectionExtreme], design: DesignLoads) -> Iterator[Table]:
+def section_tables(study: LifetimeLoads) -> Iterator[Table]:
     """Yield a table of extreme and contemporaneous loads for each section, such as the tower base.
 
     A row has the maximum or minimum of one load (`Leading`), and the other loads at that instant.
     """
-    units = dict(zip(design.channels, map(display_unit, design.units), strict=True))
-    for section, group in groupby(extremes, key=lambda row: row.section):
+    units = dict(zip(study.design.channels, map(display_unit, study.design.units), strict=True))
+    for section, group in groupby(study.extreme_table, key=lambda row: row.section):
         rows = list(group)
         channels = dict.fromkeys(row.channel for row in rows)
         records = []
@@ -373,7 +403,8 @@ def section_tables(extremes: Sequence[SectionExtreme], design: DesignLoads) -> I
                 is_extreme = name == row.channel
                 cells[f"{name} [{unit}]"] = Leading(factor * row.value) if is_extreme else value
             records.append(cells)
-        yield replace(table_of("section_extremes", section, transposed(records)), digits=4)
+        note = correction_note(study.loads, channels)
+        yield replace(table_of("section_extremes", section, transposed(records), note), digits=4)
 
 
 def production_table(table: WindStatistics) -> Table:
