@@ -17,8 +17,20 @@
 #define FW_PERIOD_RANGE 1.15     /* factor on the peak period */
 #define FW_HEADING_RANGE 0.35    /* rad */
 #define FW_HIGHEST_CREST 1.25    /* over the significant height: 5 sigma, which one wave in 270,000 exceeds */
+/* The linear model omits products of rotations, such as roll loads that yaw turns into pitch. Their error grows with the
+   variance of the rotations, and is present between their rare peaks too. */
+#define FW_PEAK_FACTOR 3.75 /* peak of an hour over sigma: a sigma of 4 deg reaches 15 deg */
+#define FW_MEAN_MEMORY 0.15 /* of the memory of the variances: so quickly the mean follows, lest a change of the wind count */
+#define FW_LARGEST_WEIGHT 0.02 /* of one sample in a variance, so that long steps still average many */
 #define FW_SMALL_SPEED 1e-7 /* m/s or rad/s: far below any motion that matters, and far above rounding */
 #define FW_SLOW_SPEED 0.01  /* m/s or rad/s: every oscillation passes through such velocities, so they say nothing of its drag */
+
+/* Running statistics of roll, pitch and yaw, about the position of the load case. */
+typedef struct {
+    double time;     /* of the last sample */
+    double measured; /* the weight of all samples so far, which grows from 0 to 1 */
+    double mean[3], variance[3];
+} fw_rotations;
 
 /* What get and set state copy. The arrays of fw_model lie in `numbers`. */
 typedef struct {
@@ -32,6 +44,7 @@ typedef struct {
     double control_time;             /* of the controller's next call */
     double signal_time;              /* that `signal` belongs to, or NaN */
     int drive_known;
+    fw_rotations rotations;
     double numbers[];
 } fw_values;
 
@@ -721,6 +734,15 @@ static int fw_waves_differ(const fw_model *m, double height_range)
     return 0;
 }
 
+/* The variance of roll, pitch or yaw (k = 0, 1, 2). That of the load case stands in for the time before the start, and
+   falls with the height of a lower sea. */
+static double fw_rotation_variance(const fw_model *m, int k)
+{
+    const fw_range *r = &m->d.range;
+    const double height = fw_height(m), earlier = r->rotation_std[k] * (height < r->wave_height ? height / r->wave_height : 1.0);
+    return m->v->rotations.variance[k] + (1.0 - m->v->rotations.measured) * earlier * earlier;
+}
+
 /* Each of the following functions says what lies outside the range that the model was made for; NULL: nothing. */
 
 static const char *fw_wind_outside(const fw_model *m)
@@ -762,9 +784,12 @@ static const char *fw_motion_outside(fw_model *m)
     const fw_mooring *t = &m->d.mooring;
     const double *coordinate = m->now.sensed + SENSED_POSITION;
     int k;
-    for (k = 2; k < 6; k++)
-        if (fabs(fw_row(m, r->deviation[k])) > r->reach[k])
-            return "A motion has left the range in which the model is nearly linear: a rotation of 15 deg, or a heave of 10 m.";
+    if (fabs(fw_row(m, r->deviation[2])) > r->reach[2] || fabs(fw_row(m, r->deviation[5])) > r->reach[5]
+        || hypot(fw_row(m, r->deviation[3]), fw_row(m, r->deviation[4])) > r->reach[3])
+        return "A motion has left the range in which the model is nearly linear: a heel or yaw of 15 deg, or a heave of 10 m.";
+    if (FW_PEAK_FACTOR * sqrt(fw_rotation_variance(m, 0) + fw_rotation_variance(m, 1)) > r->reach[3]
+        || FW_PEAK_FACTOR * sqrt(fw_rotation_variance(m, 2)) > r->reach[5])
+        return "Loads can be wrong by tens of per cent, because the standard deviation of heel or yaw exceeds 4 deg; use fowtio simulate.";
     for (k = 0; k < 2; k++) {
         if (!fw_mooring_is_nonlinear(m)) {
             if (fabs(fw_row(m, r->deviation[k])) > r->reach[k])
@@ -802,6 +827,25 @@ static const fw_moment *fw_now(fw_model *m)
     fw_react(m, &m->now);
     m->now_known = 1;
     return &m->now;
+}
+
+/* After a completed step: add the present rotations to their running statistics. */
+static void fw_sample_rotations(fw_model *m)
+{
+    const fw_range *r = &m->d.range;
+    fw_rotations *s = &m->v->rotations;
+    double weight;
+    int k;
+    if (r->row < 0 || !(m->v->time > s->time)) return;
+    weight = fmin((m->v->time - s->time) / r->memory, FW_LARGEST_WEIGHT);
+    fw_now(m);
+    for (k = 0; k < 3; k++) {
+        const double change = fw_row(m, r->deviation[3 + k]) - s->mean[k];
+        s->mean[k] += weight / FW_MEAN_MEMORY * change;
+        s->variance[k] += weight * (change * change - s->variance[k]);
+    }
+    s->measured += weight * (1.0 - s->measured);
+    s->time = m->v->time;
 }
 
 /* What now lies outside the range that the model was made for; NULL: nothing. */
@@ -989,6 +1033,7 @@ static void fw_start_state(fw_model *m)
     const double wind = fw_start_wind(m);
     int k;
     memset(m->state, 0, fw_states(m) * sizeof *m->state);
+    m->v->rotations.time = m->v->time;
     for (k = X_WIND; k < X_FILTER + 2; k++) fw_set_extra(m, k, wind);
     fw_find_point(m);
     for (k = 0; k < d->shared; k++) {

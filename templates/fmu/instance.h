@@ -59,10 +59,11 @@ static void fw_error(const fw_instance *s, const char *format, ...)
     s->report(s, 0, text);
 }
 
-/* Say once when the model leaves its range, and once again after it has been back. */
+/* After a completed step: say once when the model leaves its range, and once again after it has been back. */
 static void fw_watch_range(fw_instance *s)
 {
     const char *text;
+    fw_sample_rotations(&s->model);
     if (!s->logging || !s->report) return;
     text = fw_outside(&s->model);
     if (text && !s->model.v->warned) s->report(s, 1, text);

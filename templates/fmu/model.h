@@ -52,7 +52,8 @@ typedef struct {
     const int *deviation;   /* (6) rows */
     const int *wind_column; /* the lateral wind, and the vertical and the lateral gradient; -1 without wind */
     const double *reach;    /* (6) */
-    double cut_out, wind_margin, overspeed, rotor_radius;
+    const double *rotation_std; /* (3) */
+    double wave_height, memory, cut_out, wind_margin, overspeed, rotor_radius;
 } fw_range;
 
 /* See LineDrag in model/state_space/line_drag.py. */
@@ -168,6 +169,9 @@ static void fw_load_range(fw_file *f, const fw_data *d, fw_range *r)
     r->reach = fw_array(f, "range.reach", 1, 6);
     r->deviation = fw_indices(f, "range.deviation", 6, 0, d->rows);
     r->wind_column = fw_indices(f, "range.wind_column", 3, -1, d->columns);
+    r->rotation_std = fw_array(f, "range.rotation_std", 1, 3);
+    r->wave_height = fw_real(f, "range.wave_height");
+    r->memory = fw_real(f, "range.memory");
     r->cut_out = fw_real(f, "range.cut_out");
     r->wind_margin = fw_real(f, "range.wind_margin");
     r->overspeed = fw_real(f, "range.overspeed");

@@ -21,6 +21,7 @@ from fowtio.export.fmu.description import MAX_SUBSTEP
 from fowtio.export.fmu.tables import (
     DRIFT_TOP,
     REPEAT_PERIOD,
+    ROTATION_MEMORY,
     SEA_TOP,
     WIND_MARGIN,
     FmuRotor,
@@ -50,7 +51,7 @@ from model.hydro.drag.drift_damping import damped
 from model.hydro.drag.linearisation import follows_water, linear_drag_model
 from model.hydro.qtf import QTF
 from model.interpolation import interpolate
-from model.loads.channels import response_spectra
+from model.loads.channels import MOTION_CHANNELS, response_spectra
 from model.mooring.channels import is_tension
 from model.mooring.yaw_moment import SecondOrderYaw, yaw_spectra
 from model.state_space.equations import LinearEquations, force_signals
@@ -196,8 +197,13 @@ def _valid_range(
         overspeed = shutdown_speed(model, point.controlled.rotor.controller.torque.rated_speed)
     # An operating point beyond the usual cut-out shows that this turbine has a higher one.
     cut_out = max(CUT_OUT * model.time_scale, highest_wind)
+    std = dict(zip(result.statistics.names, result.statistics.std.tolist(), strict=True))
+    rotations = (MOTION_CHANNELS[dof][0] for dof in ("roll", "pitch", "yaw"))
     return ValidRange(
         reach=linear_range(mooring, point.mean, PLATFORM_DOFS, length_scale),
+        rotation_std=tuple(std.get(name, 0.0) for name in rotations),
+        wave_height=result.case.wave_height,
+        memory=ROTATION_MEMORY * model.time_scale,
         any_sea=not (dynamic_lines or _has_forces_of_its_sea(result)),
         cut_out=cut_out if operates(result.case) else np.inf,
         wind_margin=WIND_MARGIN * model.time_scale,

@@ -28,6 +28,7 @@ from model.turbine.control.time_step import CoefficientTable, Wake
 DRIFT_STEP = 0.05  # rad/s, of the table of slow drift
 DRIFT_TOP = 2.5  # rad/s, the highest difference frequency
 WIND_MARGIN = 0.5  # m/s at full scale; see ValidRange
+ROTATION_MEMORY = 600.0  # s at full scale; see ValidRange
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
 SEA_TOP = 1.0  # Hz
 ROTOR_CELLS = (100, 100)  # into which the performance table is divided
@@ -216,7 +217,15 @@ class ValidRange:
     ----------
     reach : (6,) array
         Largest deviations of the platform from its mean position [m, rad]. Those of surge and sway
-        apply to linear moorings.
+        apply to linear moorings, and that of roll to the heel in any direction. Heel and yaw are
+        also judged by the peaks that their running standard deviations let expect.
+    rotation_std : tuple of float
+        Standard deviations of roll, pitch and yaw in the load case [rad], from which the running
+        ones start.
+    wave_height : float
+        Significant wave height of the load case [m]. In a lower sea, they start lower.
+    memory : float
+        Time constant of the running variances [s].
     any_sea : bool
         False if forces beside the drag of the hull, such as the drag of lines, hold only near the
         exported sea.
@@ -231,6 +240,9 @@ class ValidRange:
     """
 
     reach: np.ndarray
+    rotation_std: tuple[float, ...] = (0.0, 0.0, 0.0)
+    wave_height: float = 0.0
+    memory: float = ROTATION_MEMORY
     any_sea: bool = True
     cut_out: float = np.inf
     wind_margin: float = WIND_MARGIN

@@ -10,6 +10,7 @@ import pytest
 from fowtio.errors import FormatError, ModelError
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.tables import FmuTables, ValidRange
 from fowtio.validation.fmu.comparison import simulate_fmu
 from tests.support.fmu_samples import (
     DRIFT_PER_WIND,
@@ -59,6 +60,28 @@ def test_a_connected_wind_can_fall_to_zero(turbulent):
     with Runner(turbulent) as runner:
         at_hub = runner.run(11, 0.1, {"Wind.Speed": wind}, ["Wind.HubSpeed"])
     assert at_hub[:, 0] == pytest.approx(wind)
+
+
+@pytest.mark.parametrize(
+    ("load_case_std", "amplitude", "at_start", "at_end"),
+    [(0.0, 0.2, 1, 1), (0.0, 0.35, 1, 0), (0.25, 0.35, 0, 0), (0.25, 0.0, 0, 1)],
+)
+def test_the_status_follows_the_variance_of_the_rotations(
+    tmp_path, load_case_std, amplitude, at_start, at_end
+):
+    """Roll and pitch both equal the position, so σ of the heel equals its amplitude.
+
+    The heel stays far below its limit of 1, but a random one would reach that with σ = 1 / 3.75.
+    """
+    description = scheduled()
+    limits = ValidRange(reach=np.ones(6), rotation_std=(load_case_std,) * 3, memory=100.0)
+    tables = FmuTables(valid_range=limits)
+    path = write_fmu(replace(description, tables=tables), tmp_path / "rotating.fmu")
+    slow = 0.2 * OMEGA
+    force = amplitude * MASS * (OMEGA**2 - slow**2) * np.sin(slow * TIME)
+    with Runner(path) as runner:
+        status = runner.run(len(TIME) - 1, 0.1, {"Force": force}, ["Status.InRange"])[:, 0]
+    assert (set(status[:100]), set(status[-1000:])) == ({at_start}, {at_end})
 
 
 @pytest.mark.parametrize(("offset", "in_range"), [(-0.1, 0), (0.1, 1), (1.9, 1), (2.1, 0)])
