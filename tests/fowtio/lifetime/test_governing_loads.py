@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 
 import fowtio
-from fowtio.alerts import ATTENTION, FAILED, PASSED, WARNING, Alert
+from fowtio.alerts import ATTENTION, FAILED, INFO, PASSED, WARNING, Alert
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
@@ -194,6 +194,20 @@ def test_the_report_explains_its_lower_bounds(storm):
     (deficits, *_) = next(s.content for s in sections if s.title == "Design loads")
     (sentence,) = (text for text in deficits.items if text.startswith("A line goes slack"))
     assert all(words in sentence for words in ("storm", "Snap loads", OPENFAST))
+
+
+@pytest.mark.parametrize(
+    ("channels", "has_tower_note"), [(("T[1]", "T_a[1]"), False), (("T[1]", "TwrBsMxyt"), True)]
+)
+def test_the_tables_of_corrected_channels_name_their_load_cases(storm, channels, has_tower_note):
+    alert = Alert(severity=INFO, code="corrected", message="", states=("storm",), channels=channels)
+    loads = replace(storm.loads, alerts=(alert,))
+    document = fatigue_document(replace(storm, loads=loads))
+    named = {name for name, tables in document.sheets if any("(storm)" in t.note for t in tables)}
+    assert {"Design loads", "Contemporaneous loads", "Mooring lines", "Anchors"} <= named
+    assert ("Tower" in named) == has_tower_note
+    assert any("(storm)" in text for text in document.summary if isinstance(text, str))
+    assert document.data["corrected"] == [{"load_case": "storm", "channels": channels}]
 
 
 def test_the_advised_wall_bears_the_stress(storm):
