@@ -168,7 +168,7 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
     down.
     """
     warnings = {a.code: a for a in study.alerts if a.severity == "warning" and "gusts" in a.states}
-    assert set(warnings) == {"overspeed", "non_gaussian"}
+    assert set(warnings) == {"overspeed"}
     alert = warnings["overspeed"]
     rpm = study.loads.statistics.select(["RotSpeed"]).maximum[:, 0] * 30 / np.pi
     too_fast = {study.loads.cases[k].name for k in np.flatnonzero(rpm > 1.2 * 12.1)}  # of rated
