@@ -415,7 +415,8 @@ def _wind(
     spectra = result.response.excitation
     density = spectra.stacked()[len(spectra.heading) :]  # the wind inputs follow the wave headings
     magnitudes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
-    inputs = magnitudes * fourier.random_phasors(rng, magnitudes.shape)  # (harmonics, inputs)
+    # Further channels add inputs, which must leave the phases of the others as they are.
+    inputs = magnitudes * fourier.random_phasors(rng, magnitudes.T.shape).T  # (harmonics, inputs)
     if given.rotor_wind is not None:
         known_count = int(record.omega.searchsorted(2 * np.pi * given.known_below))
         inputs[:known_count, 0] = _amplitudes(given.rotor_wind, samples, known_count)

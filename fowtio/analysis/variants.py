@@ -17,7 +17,6 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings, design_points, variant_point
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.solved import SolvedBatch
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind
 from fowtio.errors import ModelError
 from model.dynamics.settings import Settings
@@ -48,13 +47,7 @@ def analyse_variant(
         rotor=reference.rotor,
         peaks=reference.refined_peaks,
     )
-    return corrected(next(solve_accurately(_solve_with_borrowed_rotor, batch)))
-
-
-def _solve_with_borrowed_rotor(batch: Batch) -> SolvedBatch:
-    response = solve_batch(batch).response
-    rotor = batch.rotor and batch.rotor.on_floater(response.take(0))
-    return SolvedBatch(replace(batch, rotor=rotor), response)
+    return corrected(next(solve_accurately(solve_batch, batch)))
 
 
 def analyse_designs(

@@ -59,6 +59,7 @@ class StoredResult(LabelledResult):
         )
         changes: dict[str, Any] = {
             "response": _without_equations(result.response),
+            "rotor": result.rotor and replace(result.rotor, slow_records=None),
             "known_spectra": None,
             "known_alerts": loads_alerts(result.model, [result]),
         }

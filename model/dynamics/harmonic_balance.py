@@ -450,7 +450,7 @@ def _fixed_point(
 
 
 def _relative_errors(proposed: NDArray, motion: NDArray, dofs: Dofs) -> tuple[NDArray, NDArray]:
-    """Return the differences (dofs,) of two motions over the sizes of the first, and those sizes."""
+    """Return the differences (dofs,) of two motions over the sizes of the first, and the sizes."""
     units = [dof_unit(dof) for dof in dofs]
     size = np.linalg.norm(proposed, axis=0)
     # A DOF that hardly moves is measured against the largest motion of the same unit.

@@ -3,7 +3,6 @@
 A response of first and second order, y = Re{vᵀz} + z*Mz with independent complex Gaussian z, has
 the cumulants κₙ = (n - 1)! tr Mⁿ + n!/4 v*Mⁿ⁻²v (the linear part from n = 2 on). The waves of slow
 drift are such z; so are the motions that a tension depends on by its first and second derivative.
-The cumulants due to a rotor with its controller are those of its simulated thrust.
 
 Source: Naess (1985); Winterstein et al. (1994), for the Hermite model of extremes.
 
@@ -24,23 +23,19 @@ from model.frequencies import resampling_weights
 from model.hydro.slow_drift import DriftingSea
 from model.loads.channels import LinearOutputs, about_mean, channel_output_matrix, channel_transfer
 from model.system.response import Response
-from model.turbine.control.cumulants import ThrustCumulants
 
 _EVERY = 2  # of the frequencies of slow drift: moments need fewer than variances
 _MINIMUM_ENERGY = 1.5e-2  # of the largest value of the wave spectrum
 
 
 def channel_shape(
-    outputs: LinearOutputs,
-    response: Response,
-    variance: np.ndarray,
-    thrust: ThrustCumulants | None = None,
+    outputs: LinearOutputs, response: Response, variance: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return skewness and excess kurtosis (..., channels) of channels.
 
-    They are due to slow drift in waves of one heading, thrust that does not follow the wind
-    linearly, the chordwise force on parked and idling blades, and tensions that grow more than
-    linearly with the offset. The cumulants of these add up. Drag is left out.
+    They are due to slow drift in waves of one heading, the chordwise force on parked and idling
+    blades, and tensions that grow more than linearly with the offset. The cumulants of these add
+    up. Drag is left out, and `record_peaks` has the effect of an operating rotor.
 
     Parameters
     ----------
@@ -50,8 +45,6 @@ def channel_shape(
         The response in one load case, or in many with a leading axis.
     variance : (..., channels) array
         Total variances of the channels, which normalise the cumulants.
-    thrust : ThrustCumulants, optional
-        Cumulants from the simulation of an operating rotor.
     """
     excitation = response.excitation
     headings = len(excitation.heading)
@@ -59,14 +52,9 @@ def channel_shape(
 
     third, fourth = _tension_cumulants(outputs, response)
     further_cumulants = []  # pairs of the third and the fourth
-    if sea is not None or thrust is not None:
-        transfer = channel_transfer(outputs, response.to_rotor_inputs())
     if sea is not None:
-        to_waves = transfer[..., 0, :]  # of the only heading
+        to_waves = channel_transfer(outputs, response.to_rotor_inputs())[..., 0, :]  # one heading
         further_cumulants.append(_drift_cumulants(outputs, response, sea, to_waves))
-    if thrust is not None:
-        to_wind = transfer[..., headings, :]  # the wind is the first input after the waves
-        further_cumulants.append(thrust.of(excitation.omega, to_wind))
     if outputs.gust_cumulants is not None:
         by_name = outputs.gust_cumulants(excitation.omega)
         by_channel = [by_name.get(name, np.zeros(2)) for name in outputs.names]

@@ -37,8 +37,10 @@ from model.loads.kinks import kink_range_factor
 from model.loads.lifetime import channel_moments
 from model.loads.non_gaussian import channel_shape
 from model.loads.periodic import Harmonics, added_extremes
+from model.loads.record_peaks import RecordPeaks, SlowChannels
 from model.loads.resultants import (
     COUNTED_DIRECTIONS,
+    components,
     directional_cumulants,
     directional_factors,
     directional_moments,
@@ -300,7 +302,7 @@ def statistics(
     duration : float
         Reference period of the extremes [s].
     rotor : RotorSimulation, optional
-        Gives the statistics of the rotor channels, the cumulants of thrust and the standard errors.
+        Gives the statistics of the rotor channels, the peaks of all others, and standard errors.
     static_gains : (channels, signals) array, optional
         The channels per unit of steady `ROTOR_SIGNALS`. With them and `rotor`, the rainflow DELs
         allow for a generator torque that is not Gaussian.
@@ -339,8 +341,12 @@ def statistics(
     rainflow_psd = spectra if rainflow else None  # None keeps Dirlik's DELs
 
     # The random part alone, then with the harmonics, the rainflow count and the seabed friction.
-    random = _random_statistics(extended, response, moments, duration, rotor, mixture)
-    channels = with_periodic(random.select(outputs.names), periodic)
+    random = _random_statistics(extended, response, moments, duration, mixture)
+    channels, slow = random.select(outputs.names), None
+    if rotor is not None and rotor.slow_records is not None:
+        slow = SlowChannels.of(outputs, response, rotor)
+        channels = _with_peaks(channels, slow.peaks(channels.moments, duration))
+    channels = with_periodic(channels, periodic)
     if rainflow_psd is not None:
         channel_psd = rainflow_psd[..., : len(outputs.names), :]
         factor = range_factor(
@@ -361,7 +367,7 @@ def statistics(
 
     projected = periodic.combined(to_extended) if periodic else None
     resultants = [
-        _resultant(name, random, projected, rainflow_psd, omega, mixture)
+        _resultant(name, random, projected, rainflow_psd, omega, mixture, slow)
         for name in resultant_names(outputs)
     ]
     linear = join([channels, *resultants])
@@ -380,17 +386,15 @@ def _random_statistics(
     response: Response,
     moments: np.ndarray,
     duration: float,
-    rotor: RotorSimulation | None,
     mixture: SpeedMixture | None,
 ) -> Statistics:
     """Return the statistics of the random part of channels, without their periodic loads.
 
-    The spectral moments (..., channels, 4) are given. Skewness and kurtosis depend on the simulated
-    thrust of `rotor`, and on the `mixture` of rotor speeds.
+    The spectral moments (..., channels, 4) are given. The kurtosis includes that of the
+    `mixture` of rotor speeds.
     """
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
-    thrust = rotor.cumulants if rotor else None
-    skewness, kurtosis = channel_shape(outputs, response, m0, thrust)
+    skewness, kurtosis = channel_shape(outputs, response, m0)
     if mixture is not None:
         kurtosis = kurtosis + mixture.equivalent_kurtosis()
     # The response to a regular wave has one amplitude, not Rayleigh's distribution of them.
@@ -404,6 +408,17 @@ def _random_statistics(
         duration,
         nonlinearity=nonlinearity,
         shape=(skewness * ~harmonic, kurtosis * ~harmonic),  # zero for a harmonic response
+    )
+
+
+def _with_peaks(random: Statistics, peaks: RecordPeaks) -> Statistics:
+    """Return the statistics of random parts with the effect of an operating rotor."""
+    return replace(
+        random,
+        extreme=random.extreme * peaks.above,
+        extreme_below=random.extreme_below * peaks.below,
+        skewness=random.skewness + peaks.skewness,
+        kurtosis=random.kurtosis + peaks.kurtosis,
     )
 
 
@@ -647,6 +662,7 @@ def _resultant(
     spectra: np.ndarray | None,
     omega: np.ndarray,
     mixture: SpeedMixture | None,
+    slow: SlowChannels | None,
 ) -> Statistics:
     """Return the statistics (..., 1) of the magnitude of a load with x and y components.
 
@@ -677,6 +693,9 @@ def _resultant(
         nonlinearity=nonlinearity,
         shape=_directional_shape(sampled, variance=moments[..., 0]),
     )
+
+    if slow is not None:
+        by_direction = _with_directional_peaks(by_direction, slow.selected(components(name)))
 
     # The rotor's periodic loads add to the moments and the extremes in every direction.
     periodic_xy = None
@@ -714,6 +733,18 @@ def _resultant(
         cross_moments={name: cross},
         vector_factors={name: factors},
     )
+
+
+def _with_directional_peaks(by_direction: Statistics, slow_xy: SlowChannels) -> Statistics:
+    """Give all directions of a vector the effect of the rotor's records in the worst of them."""
+    directions = searched_directions()
+    worst = np.abs(by_direction.largest).argmax(axis=-1, keepdims=True)
+    moments = np.take_along_axis(by_direction.moments, worst[..., None], axis=-2)
+    along = slow_xy.combined(directions[worst]).peaks(moments, by_direction.duration)
+    against = RecordPeaks(along.below, along.above, -along.skewness, along.kurtosis)
+    is_along = (directions[worst] * directions).sum(axis=-1) >= 0
+    pairs = zip(along, against, strict=True)
+    return _with_peaks(by_direction, RecordPeaks(*(np.where(is_along, *pair) for pair in pairs)))
 
 
 def _directional_shape(sampled: Statistics, variance: np.ndarray) -> tuple[np.ndarray, np.ndarray]:

@@ -28,9 +28,16 @@ from model.turbine.control.closed_loop import (
     rotor_statistics,
     simulate_sample,
 )
-from model.turbine.control.cumulants import ThrustCumulants, thrust_cumulants
 from model.turbine.control.records import RandomRecords, replicate_weights
-from model.turbine.control.response import ROTOR_SIGNALS, THRUST, RotorResponse
+from model.turbine.control.response import (
+    ROTOR_SIGNALS,
+    THRUST,
+    TO_PITCH_RATE,
+    TO_RELATIVE_WIND,
+    TO_VELOCITY,
+    TO_WIND,
+    RotorResponse,
+)
 
 MAX_PASSES = 12
 RELAXATION = 0.5  # of the residual thrust; without it a spar diverges near rated wind speed
@@ -61,6 +68,23 @@ class ClosedLoopSolution:
     residual: float
 
 
+@dataclass(frozen=True, eq=False)
+class SlowRecords:
+    """The slow harmonics of the simulated records, from which the peaks of all channels follow.
+
+    Attributes
+    ----------
+    omega : (harmonics,) array
+        From zero [rad/s].
+    inputs : (harmonics, 1 + signals, records) complex array
+        Fourier amplitudes of the rotor-effective wind speed, and of the simulated `ROTOR_SIGNALS`
+        less those of the linear rotor.
+    """
+
+    omega: NDArray
+    inputs: NDArray
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorSimulation:
     """What load cases take from the closed-loop simulation in their reference sea.
@@ -74,7 +98,7 @@ class RotorSimulation:
     omega, linear_spectra : (frequencies,) and (signals, frequencies) arrays
         PSDs of the `ROTOR_SIGNALS` in the linear response to the inputs of the simulation, per
         rad/s. These are the reference sea and the rotor-effective wind speed.
-    cumulants : ThrustCumulants or None
+    slow_records : SlowRecords or None
         None in steady wind.
     passes, residual
         See `ClosedLoopSolution`.
@@ -93,7 +117,7 @@ class RotorSimulation:
     scatter: NDArray
     omega: NDArray
     linear_spectra: NDArray
-    cumulants: ThrustCumulants | None
+    slow_records: SlowRecords | None
     passes: int
     residual: float
     std_error: NDArray
@@ -101,36 +125,18 @@ class RotorSimulation:
 
     __repr__ = brief_repr
 
-    def on_floater(self, response: Response) -> RotorSimulation:
-        """Return the simulation as it applies to a similar floater with this response."""
-        if self.cumulants is None:
-            return self
-        to_wind = _spanning_transfers(response, self.response)
-        cumulants = self.cumulants.transferred(response.excitation.omega, to_wind)
-        return replace(self, cumulants=cumulants)
 
-
-def _spanning_transfers(response: Response, rotor: RotorResponse) -> NDArray:
-    """Return functions (6, n) from the wind whose combinations give all slow responses."""
-    signals = [np.isin(response.dofs, name) for name in ("rotor_speed", "generator_torque")]
-    output_matrix = np.array([*_monitored_output_matrix(response, rotor), *signals])
-    return np.vstack([output_matrix @ response.to_wind.T, np.ones(len(response.to_wind))])
-
-
-def _cumulants(solution: ClosedLoopSolution) -> ThrustCumulants:
-    """Return the cumulants of the responses to the thrust in turbulence."""
-    rotor, response, sample = solution.rotor, solution.response, solution.sample
-    records = sample.records
-
-    # The cumulants are estimated for each group of records, which gives their sampling error.
-    winds = equivalent_winds(rotor, records, residual_thrust(sample, rotor))
-    by_group = [records.by_group(values) for values in (*winds, records.within_group)]
-    groups = zip(*by_group, strict=True)
-    # Only the slow harmonics make responses non-Gaussian. Every slow response to the wind is a
-    # combination of the few transfer functions in `to_wind`.
-    slow_omega = records.omega[:_NON_GAUSSIAN]
-    to_wind = _spanning_transfers(response, rotor)
-    return thrust_cumulants(slow_omega, response.excitation.omega, to_wind, groups)
+def slow_records(sample: Sample, rotor: RotorResponse) -> SlowRecords:
+    """Return the wind of a sample, and what a linear `rotor` lacks of the simulated signals."""
+    omega, wind = sample.records.omega[:_NON_GAUSSIAN], sample.records.wind[:_NON_GAUSSIAN, None]
+    gains = rotor.at(np.maximum(omega, 1e-3 * omega[1]))  # the linear loop has integrators
+    gains[0] = gains[0].real
+    # The third sensor is the velocity of the blades, which reduces the relative wind.
+    per_sensor = gains[..., [TO_VELOCITY, TO_PITCH_RATE, TO_RELATIVE_WIND]] * [1.0, 1.0, -1.0]
+    linear = per_sensor @ sample.motion[:_NON_GAUSSIAN] + gains[..., TO_WIND, None] * wind
+    excess = fourier.amplitudes(sample.varying)[:_NON_GAUSSIAN] - linear
+    excess *= rotor.simulated_share(omega)[:, None, None]
+    return SlowRecords(omega, np.concatenate([wind, excess], axis=1).astype(np.complex64))
 
 
 def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
@@ -145,7 +151,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
         scatter=sample.scatter(),
         omega=response.excitation.omega,
         linear_spectra=_signal_spectra(response),
-        cumulants=_cumulants(solution) if sample.records.is_turbulent else None,
+        slow_records=slow_records(sample, rotor) if sample.records.is_turbulent else None,
         passes=solution.passes,
         residual=solution.residual,
         std_error=relative_std_error(sample),
@@ -224,7 +230,6 @@ def replicates(
             response=rotor,
             signals=rotor_statistics(sample, weights),
             linear_spectra=_signal_spectra(changed),
-            cumulants=whole.cumulants and whole.cumulants.weighted(weights),
         )
         yield changed, estimate
 

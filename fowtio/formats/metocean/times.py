@@ -165,7 +165,9 @@ def _in_utc(path: Path, stamps: pd.Series, zone: str) -> np.ndarray:
             ) from None
     else:
         local = stamps
-    return local.dt.tz_convert("UTC").dt.tz_localize(None).to_numpy(dtype="datetime64[ns]")
+    utc = local.dt.tz_convert("UTC").dt.tz_localize(None)
+    is_plausible = utc.dt.year.between(pd.Timestamp.min.year + 1, pd.Timestamp.max.year - 1)
+    return utc.where(is_plausible).to_numpy(dtype="datetime64[ns]")
 
 
 def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[str]) -> pd.Series:

@@ -152,6 +152,14 @@ def test_day_and_month_that_can_be_read_both_ways(tmp_path):
     assert read(tmp_path, frame(time=times), day_first=False).time[0] == np.datetime64("2020-04-03")
 
 
+@pytest.mark.parametrize("day", ["2919-12-25", "9999-12-31", "0001-01-01"])
+def test_a_mistyped_or_filled_in_year_is_a_bad_time(tmp_path, day):
+    times = ["2019-12-25 00:00", "2019-12-25 03:00", f"{day} 06:00", "2019-12-25 09:00"]
+    record = read(tmp_path, frame().head(4).assign(time=times))
+    assert record.report.bad_times == 1
+    assert len(record.time) == 3
+
+
 def test_the_hour_that_summer_time_repeats_is_not_guessed(tmp_path):
     times = ["2020-10-25 01:00", "2020-10-25 02:00", "2020-10-25 02:00", "2020-10-25 03:00"]
     data = frame().head(4).assign(time=times)

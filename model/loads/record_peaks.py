@@ -1,0 +1,196 @@
+"""The peaks of channels in the records of the rotor's closed-loop simulation.
+
+The slow part of a channel is a linear function of the wind and of the simulated rotor signals, so
+each record gives its time series. The rest of its spectrum is Gaussian, and Rice's formula gives
+the probability that it carries the slow part across a level. No distribution is fitted.
+
+Source: Rice (1945); Naess and Moan (2012), chapter 10.
+
+Theory: docs/theory/operation.md#peaks
+"""
+
+from dataclasses import dataclass, replace
+from typing import NamedTuple, Self
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model import fourier
+from model.compiled import unmanaged
+from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
+from model.loads.extremes import peak_factor, upcrossing_rate
+from model.system.closed_loop import RotorSimulation
+from model.system.response import Response
+from model.turbine.control.response import ROTOR_SIGNALS
+
+_STEPS = 128  # of the slow part in one record
+_LEVELS = 64  # at which the distribution of the peaks is evaluated
+_MARGIN = 6.0  # σ of the rest, by which the levels exceed the range of the slow part
+_NARROWEST = 0.5  # σ of the rest at least, in steps of the levels; they would miss a smaller one
+
+
+class RecordPeaks(NamedTuple):
+    """What the records change in the statistics (..., channels) of Gaussian channels.
+
+    Attributes
+    ----------
+    above, below : array
+        Factors on the expected maximum deviations from the mean.
+    skewness, kurtosis : array
+        Skewness and excess kurtosis.
+    """
+
+    above: NDArray
+    below: NDArray
+    skewness: NDArray
+    kurtosis: NDArray
+
+
+@dataclass(frozen=True, eq=False)
+class SlowChannels:
+    """The slow parts of channels as linear functions of the simulated records.
+
+    Attributes
+    ----------
+    per_input : (..., channels, harmonics, 1 + signals) complex array
+        Transfer functions from the `SlowRecords.inputs`.
+    to_wind : (..., channels, frequencies) complex array
+        From the wind, at the frequencies `omega` [rad/s] of the response that cover the harmonics.
+    wind_spectrum : (..., frequencies) array
+    """
+
+    rotor: RotorSimulation
+    names: tuple[str, ...]
+    per_input: NDArray
+    omega: NDArray
+    to_wind: NDArray
+    wind_spectrum: NDArray
+
+    @classmethod
+    def of(cls, outputs: LinearOutputs, response: Response, rotor: RotorSimulation) -> Self:
+        """Return those of some outputs in a response with a rotor in turbulence."""
+        assert rotor.slow_records is not None
+        harmonics, omega = rotor.slow_records.omega, response.excitation.omega
+        band = np.arange(min(omega.searchsorted(harmonics[-1] + harmonics[1]) + 1, len(omega)))
+        unit = np.eye(len(response.dofs))[:, [response.dofs.index(name) for name in ROTOR_SIGNALS]]
+        motion = np.linalg.solve(response.stiffness_at(band), unit)
+        to_signals = channel_output_matrix(outputs, response, band) @ motion
+        # The wind is the last input of the rotor's simulation.
+        to_wind = channel_transfer(outputs, response.to_rotor_inputs())[..., -1, band]
+        transfer = np.concatenate([to_wind.mT[..., None], to_signals], axis=-1)
+        per_input = fourier.interpolated(harmonics, omega[band], np.moveaxis(transfer, -3, 0))
+        per_input[0] = per_input[0].real  # the mean of a record has no phase
+        wind_spectrum = response.excitation.wind_spectrum[..., band]
+        per_input = np.moveaxis(per_input, 0, -2)
+        return cls(rotor, outputs.names, per_input, omega[band], to_wind, wind_spectrum)
+
+    def selected(self, names: tuple[str, ...]) -> Self:
+        """Return some of the channels; a missing one is zero."""
+        return replace(self.combined(np.equal.outer(names, self.names).astype(float)), names=names)
+
+    def combined(self, weights: NDArray) -> Self:
+        """Return linear combinations (..., new channels, channels) of the channels."""
+        per_input = np.einsum("...nc,...chi->...nhi", weights, self.per_input)
+        return replace(self, names=(), per_input=per_input, to_wind=weights @ self.to_wind)
+
+    def peaks(self, moments: NDArray, duration: float) -> RecordPeaks:
+        """Return the effect of the records on channels, for extremes in a duration [s].
+
+        `moments` (..., channels, 4) are the spectral moments of their whole random parts in Hz.
+        """
+        records, signals = self.rotor.slow_records, self.rotor.signals
+        assert records is not None
+        m0, _, m2, _ = np.moveaxis(moments, -1, 0)
+        spectra = np.abs(self.to_wind) ** 2 * self.wind_spectrum[..., None, :]
+        slow_variance = fourier.band_integrals(records.omega, self.omega, spectra.T).sum(axis=0).T
+        # The harmonics sample a resonance coarsely, so they are scaled to its true variance.
+        wind_variance = np.abs(records.inputs[:, 0]) ** 2 @ signals.probability / 2
+        wind_variance[0] /= 2  # the amplitude of harmonic 0 is twice the mean
+        sampled_variance = np.abs(self.per_input[..., 0]) ** 2 @ wind_variance
+
+        found = np.zeros((4, *m0.shape))
+        found[:2] = 1.0
+        rate = upcrossing_rate(m0, m2)
+        for k in map(tuple, np.argwhere((sampled_variance > 0) & (m0 > 0))):
+            # In units of σ of the whole channel
+            scale = np.sqrt(slow_variance[k] / sampled_variance[k] / m0[k])
+            gains = (scale * self.per_input[k]).astype(np.complex64)
+            slow = fourier.series((gains[:, None] @ records.inputs)[:, 0].T, _STEPS, axis=1)
+            rest = np.sqrt(max(1 - slow_variance[k] / m0[k], 0.0))
+            crossings = rate[k] * signals.length
+            found[:, *k] = _standardised(
+                slow, rest, crossings, signals.probability, duration / signals.length
+            )
+            found[:2, *k] /= peak_factor(rate[k], duration)
+        return RecordPeaks(*found)
+
+
+def _standardised(
+    slow: NDArray, rest: float, crossings: float, probability: NDArray, count: float
+) -> tuple[float, float, float, float]:
+    """Return the peaks above and below the mean, skewness and kurtosis of a channel with σ = 1.
+
+    Parameters
+    ----------
+    slow : (records, times) array
+        Its slow part.
+    rest : float
+        σ of its Gaussian rest.
+    crossings : float
+        Upcrossings of the mean in one record, if it were Gaussian.
+    probability : (records,) array
+        Of each record.
+    count : float
+        Records in the duration of the extremes.
+    """
+    highest, lowest = slow.max(axis=1), slow.min(axis=1)
+    margin = _MARGIN * max(rest, 0.1)
+    levels = np.linspace(lowest.min() - margin, highest.max() + margin, _LEVELS)
+    step = levels[1] - levels[0]
+    time_at_level = np.zeros((len(slow), _LEVELS), np.float32)
+    powers = np.zeros((len(slow), 4))
+    _count_levels(np.ascontiguousarray(slow), levels[0], step, time_at_level, powers)
+
+    # Where the slow part is s, the level x is crossed at the rate ν exp(-(x - s)² / 2σ²) / σ, with
+    # the σ of the rest. Sharing a sample between two levels has spread it by step² / 6 already.
+    std = np.sqrt(max(rest**2 - step**2 / 6, (_NARROWEST * step) ** 2))
+    exponent = np.minimum(((levels[:, None] - levels) / std) ** 2 / 2, 40.0)
+    per_time = (crossings / std * np.exp(-exponent)).astype(np.float32)
+    not_crossed = np.exp(-np.minimum(time_at_level @ per_time, 40.0))  # (records, levels)
+    # A level that the slow part itself passes is exceeded for certain.
+    stays_below = probability @ (not_crossed * _ramp((levels - highest[:, None]) / step))
+    stays_above = probability @ (not_crossed * _ramp((lowest[:, None] - levels) / step))
+
+    # The largest value of n records has the distribution Fⁿ.
+    maximum = levels[-1] - np.trapezoid((stays_below / stays_below[-1]) ** count, levels)
+    minimum = levels[0] + np.trapezoid((stays_above / stays_above[0]) ** count, levels)
+    mean, second, third, fourth = probability @ powers
+    variance = second - mean**2
+    third_cumulant = third - 3 * mean * second + 2 * mean**3
+    fourth_moment = fourth - 4 * mean * third + 6 * mean**2 * second - 3 * mean**4
+    return maximum - mean, mean - minimum, third_cumulant, fourth_moment - 3 * variance**2
+
+
+def _ramp(distance: NDArray) -> NDArray:
+    """Return a unit step at zero, which is spread over one step of the levels."""
+    return np.clip(distance + 0.5, 0.0, 1.0)
+
+
+@unmanaged
+def _count_levels(
+    series: NDArray, lowest: float, step: float, time_at_level: NDArray, powers: NDArray
+) -> None:
+    """Add the share of time at even levels (records, levels), and the mean powers (records, 4)."""
+    records, times = series.shape
+    for record in range(records):
+        first = second = third = fourth = 0.0
+        for value in series[record]:
+            position = (value - lowest) / step
+            below = int(position)
+            time_at_level[record, below] += (below + 1 - position) / times
+            time_at_level[record, below + 1] += (position - below) / times
+            square = value * value
+            first, second = first + value, second + square
+            third, fourth = third + square * value, fourth + square * square
+        powers[record, 0], powers[record, 1] = first / times, second / times
+        powers[record, 2], powers[record, 3] = third / times, fourth / times
