@@ -108,6 +108,7 @@ def test_a_diagonal_offset_raises_the_alert(loads, results):
     item, model = results[1], loads.model
     depth = 4.4 * max(item.largest["PtfmSurge"], item.largest["PtfmSway"])
     shallow = model.with_value("hydro.depth", depth)
+    item = replace(item, model=shallow, known_nonlinearities=None)
     assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}
 
 
