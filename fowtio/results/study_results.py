@@ -109,8 +109,8 @@ class StudyResults(Results, Labelled):
 
         The columns are `unit`, `mean`, `std`, `expected_maximum`, `expected_minimum`, `skewness`,
         `kurtosis`, `zero_crossing_period` [s], `equivalent_range` and its `wohler_exponent`.
-        Columns such as `std_standard_error` hold the sampling errors, which are NaN unless
-        `Settings.standard_errors` asks for them.
+        Columns such as `std_standard_error` hold the sampling errors of nonlinear records. Those of
+        the closed-loop simulation are NaN unless `Settings.standard_errors` asks for them.
 
         Raises
         ------

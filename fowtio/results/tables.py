@@ -23,6 +23,7 @@ from fowtio.report.quantities import (
     tension_channels,
 )
 from fowtio.report.table import ROW, Column, Table, columns, damping_cell, table_of, transposed
+from fowtio.results.corrections import with_corrections
 from fowtio.study.building.source import source_of
 from fowtio.study.study_file import SETTINGS
 from model.conventions import PLATFORM_DOFS, dof_unit
@@ -185,7 +186,7 @@ def _conditions(case: LoadCase, model: Model) -> dict[str, object]:
 
 def summary(loads: Sequence[LoadCaseResult]) -> Table:
     """Return main motions, tower-base moment and largest tension of every load case."""
-    note = f"{WORST_DIRECTION} {_extremes(loads[0])}"
+    note = with_corrections(f"{WORST_DIRECTION} {_extremes(loads[0])}", loads)
     return table_of("summary", "Key figures", transposed(list(map(_key_figures, loads))), note)
 
 
@@ -195,7 +196,8 @@ def main_loads(loads: Sequence[LoadCaseResult]) -> Table:
     note = del_note(loads[0].settings)
     if not loads[0].model.tower_in_subdyn:
         note += " The tower-base moment is that of the worst direction."
-    return table_of("main_loads", title, transposed(list(map(_main_loads, loads))), note)
+    cells = transposed(list(map(_main_loads, loads)))
+    return table_of("main_loads", title, cells, with_corrections(note, loads))
 
 
 def tower_moments(model: Model) -> tuple[str, ...]:
@@ -420,9 +422,15 @@ def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
 
 def standard_errors(item: LoadCaseResult) -> Table | None:
     """Return the sampling errors of the statistics; None unless they were estimated."""
-    if not (item.rotor and item.rotor.standard_error):
+    statistics, sources = item.all_statistics, []
+    if item.rotor and item.rotor.standard_error:
+        sources.append("the closed-loop simulation, which SamplingTol or NRealisations reduces")
+    elif item.correction:
+        statistics = statistics.select(item.correction.channels)
+    else:
         return None
-    statistics = item.all_statistics
+    if item.correction:
+        sources.insert(0, "the nonlinear records")
     rows = []
     for name, si, errors in zip(
         statistics.names, statistics.units, statistics.standard_error, strict=True
@@ -435,8 +443,8 @@ def standard_errors(item: LoadCaseResult) -> Table | None:
         title=f"Standard errors of the statistics: {item.case.name}",
         columns=columns("Channel | Unit", *(f"{name} [{ROW}]" for name in headings)),
         rows=tuple(rows),
-        note="Sampling error of the closed-loop simulation, which SamplingTol or NRealisations"
-        " reduces. It does not include the error of the model.",
+        note=f"Sampling error of {', or else of '.join(sources)}. It does not include the error of"
+        " the model.",
     )
 
 
@@ -499,9 +507,10 @@ def mooring_tensions(
             " min [kN] | At A without waves [kN] | Anchor uplift [deg:.1f] | On seabed [m:.1f]"
         ),
         rows=tuple(rows),
-        note=(
+        note=with_corrections(
             "Tension at end B. Tension at end A, uplift and length on the seabed are those "
-            f"of the equilibrium without waves. {_extremes(loads[0])}"
+            f"of the equilibrium without waves. {_extremes(loads[0])}",
+            loads,
         ),
     )
 
@@ -555,8 +564,11 @@ def statistics_table(item: LoadCaseResult) -> Table:
             f"Wöhler exponent | DEL [{ROW}]",
         ),
         rows=tuple(rows),
-        note=f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel "
-        f"at rest or a spectrum that still rises at the lowest frequency.{rotation}",
+        note=with_corrections(
+            f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel at"
+            f" rest or a spectrum that still rises at the lowest frequency.{rotation}",
+            [item],
+        ),
     )
 
 
@@ -670,10 +682,11 @@ def _moorings(operating_points: OperatingPoints) -> list[str]:
 
 
 def _extremes(item: LoadCaseResult) -> str:
-    duration, thrust = item.statistics.duration, ", simulated thrust" if is_simulated(item) else ""
+    rotor = " In operation, they come from the rotor's records." if is_simulated(item) else ""
     return (
-        f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and"
-        f" kurtosis of any slow drift{thrust} and stiffening moorings (Winterstein 1994)."
+        f"Expected maximum and minimum in {item.statistics.duration:g} s (Davenport 1964), with"
+        " skewness and kurtosis of any slow drift and stiffening moorings (Winterstein 1994)."
+        f"{rotor}"
     )
 
 

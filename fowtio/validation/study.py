@@ -46,7 +46,7 @@ from model.reuse import cached_property
 MOST_SEARCHED = 4  # failing load cases; further ones usually repeat their causes
 _TURBULENT_EFFORT = 10.0  # time of a simulated replay over that of a linear one
 # These warnings estimate an error of σ or DEL. Others concern extremes, the design or the input.
-_ESTIMATES = ("data_range", "light_damping", "drift_pairs", "stiffening")
+_ESTIMATES = ("data_range", "light_damping", "drift_pairs")
 _OF_OPENFAST = "minimum_pitch"  # a note on OpenFAST's results, which matters if they differ
 
 Outcome = Validation | DecayComparison | NotCompared

@@ -17,7 +17,7 @@ from numpy.typing import NDArray
 
 from model import fourier
 from model.compiled import unmanaged
-from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_output_matrix
 from model.loads.extremes import peak_factor, upcrossing_rate
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
@@ -73,11 +73,13 @@ class SlowChannels:
         harmonics, omega = rotor.slow_records.omega, response.excitation.omega
         band = np.arange(min(omega.searchsorted(harmonics[-1] + harmonics[1]) + 1, len(omega)))
         unit = np.eye(len(response.dofs))[:, [response.dofs.index(name) for name in ROTOR_SIGNALS]]
-        motion = np.linalg.solve(response.stiffness_at(band), unit)
-        to_signals = channel_output_matrix(outputs, response, band) @ motion
-        # The wind is the last input of the rotor's simulation.
-        to_wind = channel_transfer(outputs, response.to_rotor_inputs())[..., -1, band]
-        transfer = np.concatenate([to_wind.mT[..., None], to_signals], axis=-1)
+        per_signal = np.linalg.solve(response.stiffness_at(band), unit)
+        motion = np.concatenate([response.to_wind[..., band, :, None], per_signal], axis=-1)
+        transfer = channel_output_matrix(outputs, response, band) @ motion
+        transfer[..., 0] += outputs.to_wind(response.excitation, 1)[..., 0, band].mT  # directly
+        # The rotor's own channels have their peaks in the records already.
+        transfer[..., np.isin(outputs.names, ROTOR_CHANNELS), :] = 0.0
+        to_wind = transfer[..., 0].mT
         per_input = fourier.interpolated(harmonics, omega[band], np.moveaxis(transfer, -3, 0))
         per_input[0] = per_input[0].real  # the mean of a record has no phase
         wind_spectrum = response.excitation.wind_spectrum[..., band]
@@ -144,12 +146,13 @@ def _standardised(
         Records in the duration of the extremes.
     """
     highest, lowest = slow.max(axis=1), slow.min(axis=1)
+    weights = probability.astype(np.float32)
     margin = _MARGIN * max(rest, 0.1)
-    levels = np.linspace(lowest.min() - margin, highest.max() + margin, _LEVELS)
+    levels = np.linspace(lowest.min() - margin, highest.max() + margin, _LEVELS, dtype=np.float32)
     step = levels[1] - levels[0]
     time_at_level = np.zeros((len(slow), _LEVELS), np.float32)
     powers = np.zeros((len(slow), 4))
-    _count_levels(np.ascontiguousarray(slow), levels[0], step, time_at_level, powers)
+    _count_levels(np.ascontiguousarray(slow), float(levels[0]), float(step), time_at_level, powers)
 
     # Where the slow part is s, the level x is crossed at the rate ν exp(-(x - s)² / 2σ²) / σ, with
     # the σ of the rest. Sharing a sample between two levels has spread it by step² / 6 already.
@@ -158,8 +161,8 @@ def _standardised(
     per_time = (crossings / std * np.exp(-exponent)).astype(np.float32)
     not_crossed = np.exp(-np.minimum(time_at_level @ per_time, 40.0))  # (records, levels)
     # A level that the slow part itself passes is exceeded for certain.
-    stays_below = probability @ (not_crossed * _ramp((levels - highest[:, None]) / step))
-    stays_above = probability @ (not_crossed * _ramp((lowest[:, None] - levels) / step))
+    stays_below = weights @ (not_crossed * _ramp((levels - highest[:, None]) / step))
+    stays_above = weights @ (not_crossed * _ramp((lowest[:, None] - levels) / step))
 
     # The largest value of n records has the distribution Fⁿ.
     maximum = levels[-1] - np.trapezoid((stays_below / stays_below[-1]) ** count, levels)
@@ -182,13 +185,14 @@ def _count_levels(
 ) -> None:
     """Add the share of time at even levels (records, levels), and the mean powers (records, 4)."""
     records, times = series.shape
+    per_step, share = 1 / step, 1 / times
     for record in range(records):
         first = second = third = fourth = 0.0
         for value in series[record]:
-            position = (value - lowest) / step
+            position = (value - lowest) * per_step
             below = int(position)
-            time_at_level[record, below] += (below + 1 - position) / times
-            time_at_level[record, below + 1] += (position - below) / times
+            time_at_level[record, below] += (below + 1 - position) * share
+            time_at_level[record, below + 1] += (position - below) * share
             square = value * value
             first, second = first + value, second + square
             third, fourth = third + square * value, fourth + square * square

@@ -139,7 +139,7 @@ class Statistics:
         Due to slow drift, rotor loads and mooring stiffness, of the random part. The kurtosis is
         the excess over 3.
     standard_error : (..., channels, 5) array
-        Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one, and
+        Sampling error of the `ESTIMATES`; 0 without records. That of the closed-loop simulation is
         NaN unless `Settings.standard_errors` asks for it.
     range_factor : (..., channels) array
         The rainflow DEL over Dirlik's for `moments` and `nonlinearity`. The DEL contains it.

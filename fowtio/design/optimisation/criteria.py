@@ -111,7 +111,8 @@ def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
     table = loads.loads
     others = tuple(alert for alert in table.alerts if alert.code not in _LARGE_MOTIONS.codes)
     if_small = at_worst(replace(table, alerts=others))
-    factors = np.full(len(table.cases), _LARGE_MOTIONS.extreme_factor)
+    is_linear = [case not in table.corrected for case in table.cases]
+    factors = np.where(is_linear, _LARGE_MOTIONS.extreme_factor, 1.0)
     small, large = (
         bounds.utilisations(extremes, loads.settings, loads.strengths)
         for extremes in (if_small, widened(if_small, factors, _LARGE_MOTIONS))

@@ -15,6 +15,7 @@ import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.analyse import analyse
+from fowtio.analysis.correction import corrected
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
@@ -106,7 +107,8 @@ def broken_lines(
         for case, intact in loads.items():
             try:
                 with prefixed(f"without {name} (failure {count} of {len(failures)})"):
-                    result, offset = analyse_adrift(damaged, case, settings, intact)
+                    result, offset = analyse_adrift(damaged, case, settings.linear, intact)
+                    result = corrected(replace(result, settings=settings))
                 alerts += _alerts(result)
                 if result.model.dofs != model.dofs:  # yaw had to be locked
                     alerts.append(_HELD)
@@ -219,7 +221,8 @@ def _alerts(result: LoadCaseResult) -> list[Alert]:
     require_plausible(alerts)
     # A large drift is expected too. Its alert would give the offset in the moved axes.
     alerts = [a for a in alerts if (a.code, a.kind) != ("offset", "drift")]
-    return [replace(a, states=(result.case.name,)) for a in alerts if a.severity != INFO]
+    shown = (a for a in alerts if a.severity != INFO or a.code == "corrected")
+    return [replace(alert, states=(result.case.name,)) for alert in shown]
 
 
 def _drifts_free(error: BaseException | None) -> bool:

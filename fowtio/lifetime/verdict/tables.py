@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import compress, groupby
@@ -10,7 +9,6 @@ from itertools import compress, groupby
 import numpy as np
 
 from fowtio.alerts import Alert
-from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.extremes.ultimate import UltimateLoads
@@ -35,12 +33,12 @@ from fowtio.report.quantities import (
     dof_label,
 )
 from fowtio.report.table import ROW, Leading, Table, columns, table_of, transposed
+from fowtio.results.corrections import corrected_subject, correction_sentence
 from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.environment.metocean.contours import highest_sea
 from model.environment.metocean.joint_distribution import WIND, marginal_mean
-from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
-from model.mooring.channels import is_tension
+from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 
@@ -54,20 +52,8 @@ def _display_units(units: Sequence[str]) -> tuple[tuple[str, ...], np.ndarray]:
 def correction_note(loads: LoadTable, channels: Collection[str]) -> str:
     """Return in which load cases nonlinear records correct some `channels`; empty if in none."""
     shown = set(channels)
-    by_subject: dict[str, list[LoadCase]] = defaultdict(list)
-    for case, corrected in loads.corrected.items():
-        if affected := shown.intersection(corrected):
-            by_subject[_subject(affected)].append(case)
-    parts = [f"{subject} in {listed_cases(cases)}" for subject, cases in by_subject.items()]
-    return f"Nonlinear records correct {', and '.join(parts)}." if parts else ""
-
-
-def _subject(channels: Collection[str]) -> str:
-    """Return a short name for corrected channels."""
-    others = {name for name in channels if not is_tension([name])}
-    if not others:
-        return "the tensions"
-    return "the tensions and offsets" if others <= {OFFSET, *COMPONENTS[OFFSET]} else "the results"
+    affected = {case.name: shown.intersection(names) for case, names in loads.corrected.items()}
+    return correction_sentence(affected)
 
 
 def with_correction_note(table: Table, loads: LoadTable, channels: Collection[str]) -> Table:
@@ -214,7 +200,9 @@ def case_table(study: LifetimeLoads) -> Table:
         cells["Damage at the weakest station [:.3e]"] = study.tower.by_case[:, study.worst]
         cells["Damage [:.3e]"] = base.by_case[:, base.total.argmax()]
     if corrected := loads.corrected:
-        cells["Corrected"] = [_subject(corrected[c]) if c in corrected else None for c in cases]
+        cells["Corrected"] = [
+            corrected_subject(corrected[c]) if c in corrected else None for c in cases
+        ]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     if study.has_tower_damage:
         note += " The damages are without the design fatigue factor."

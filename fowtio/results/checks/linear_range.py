@@ -1,12 +1,15 @@
 """Checks of load cases beyond the linear range: what was corrected, and what was not."""
 
 from collections.abc import Iterator
+from itertools import compress
 
 from fowtio.alerts import INFO
 from fowtio.analysis.linear_range import LARGE_OFFSETS, ROTATION, SHAPE, TAUT, nonlinearities
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.registry import Finding, check
+from fowtio.results.corrections import corrected_subject
+from model.mooring.channels import is_tension
 
 _SIMULATE = "Simulate the load case with fowtio openfast."
 _CORRECT = "fowtio run and fowtio loads correct this, unless NonlinearRecords is false."
@@ -22,14 +25,10 @@ _ERRORS = {  # by kind: the affected results, and how wrong they can be
 def _corrected(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if (correction := item.correction) is None:
         return
-    kinds = {effect.kind for effect in correction.effects}
-    channels = "all channels" if ROTATION in kinds else "the tensions"
-    if kinds & {TAUT, LARGE_OFFSETS} and ROTATION not in kinds:
-        channels += " and offsets"
     yield Finding(
         correction.effects[0].kind,
-        f"In {item.case.name!r}, the statistics of {channels} come from"
-        f" {correction.duration / 3600:.2g} hours of nonlinear records, because"
+        f"In {item.case.name!r}, the statistics of {corrected_subject(correction.channels)} come"
+        f" from {correction.duration / 3600:.2g} hours of nonlinear records, because"
         f" {correction.effects[0].cause}. Spectra and RAOs remain linear.",
         size=correction.effects[0].size,
         channels=correction.channels,
@@ -55,12 +54,15 @@ def _uncorrected(item: LoadCaseResult, *kinds: str) -> Iterator[Finding]:
     """Report the effects of some kinds that the statistics of a load case lack."""
     for effect in (effect for effect in nonlinearities(item) if effect.kind in kinds):
         results, error = _ERRORS[effect.kind]
+        channels = effect.channels
+        if effect.kind == TAUT:  # the offsets are corrected too, but hardly change
+            channels = tuple(compress(channels, is_tension(channels)))
         why = f"They are not fully corrected, because {effect.obstacle}."
         yield Finding(
             effect.kind,
             f"{results} in {item.case.name!r} can be {error}, because {effect.cause}."
             f" {why if effect.obstacle else 'They are those of the linear model.'}",
             size=effect.size,
-            channels=effect.channels,
+            channels=channels,
             remedy=None if effect.obstacle else _CORRECT,
         )

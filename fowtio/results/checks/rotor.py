@@ -280,7 +280,7 @@ def _unstable_rotor(point: OperatingPoint) -> tuple[str, str, float] | None:
     return None
 
 
-@check("point", "blade_stall", "Simulate several seeds with fowtio simulate or fowtio openfast.")
+@check("point", "blade_stall", "Simulate several seeds with fowtio openfast.")
 def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report if gusts make a blade unstable for a noticeable time, unless the mean wind does.
 

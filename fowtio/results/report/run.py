@@ -268,6 +268,8 @@ def _load_case_section(item: LoadCaseResult) -> Section:
     text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations}."
     hertz = item.omega / (2 * np.pi)
     text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
+    if item.correction:
+        text += " The spectra are linear, and lack what nonlinear records add to the statistics."
     return Section(
         f"Responses and loads: {name}",
         [text, tables.statistics_table(item), Figures(group=f"spectra {name}")],
@@ -457,6 +459,7 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
         "mean_offset": offset,
         "statistics": statistics.by_channel(),
         "underestimated_channels": [name for name in statistics.names if name in too_low],
+        "corrected_channels": item.correction.channels if item.correction else (),
         "resultants": item.resultants.by_channel(),
         "drag_iterations": item.response.iterations,
     }

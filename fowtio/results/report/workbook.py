@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -13,6 +14,7 @@ from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import ROW, Table, columns, joined
 from fowtio.report.workbook import Numbers
 from fowtio.results import tables
+from fowtio.results.corrections import with_corrections
 from fowtio.results.dataset import CONVENTIONS
 from fowtio.results.inputs import origin, repeat_command
 from fowtio.results.omitted_physics import omitted_physics_table
@@ -40,6 +42,7 @@ def workbook_sheets(
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
     """Return the name and content of every sheet; `spectra` adds the RAOs and PSDs."""
     loads = results.case_results
+    statistics = statistics_sheet(results.to_pandas(resultants=True), results.settings)
     contents: dict[str, Table | Numbers | None] = {
         "Summary": tables.summary(loads),
         "Omitted physics": omitted_physics_table(results.omitted_physics),
@@ -50,7 +53,7 @@ def workbook_sheets(
         "Rotor": tables.rotor_operation(loads),
         "Mooring tensions": tables.mooring_tensions(results, loads),
         "Power cables": cable_table(loads),
-        "Statistics": statistics_sheet(results.to_pandas(resultants=True), results.settings),
+        "Statistics": replace(statistics, note=with_corrections(statistics.note, loads)),
     }
     if spectra:
         for item in loads:
@@ -91,7 +94,8 @@ def statistics_sheet(statistics: pd.DataFrame, settings: Settings) -> Table:
         columns=columns("case | channel | unit", *headings),
         rows=tuple(rows),
         note=f"Extremes in {settings.duration:g} s. equivalent_range is the DEL at 1 Hz."
-        " Standard errors are those of the closed-loop simulation, and need StandardErrors.",
+        " Standard errors are those of nonlinear records, or with StandardErrors those of the"
+        " closed-loop simulation.",
     )
 
 
