@@ -76,7 +76,8 @@ class SlowChannels:
         per_signal = np.linalg.solve(response.stiffness_at(band), unit)
         motion = np.concatenate([response.to_wind[..., band, :, None], per_signal], axis=-1)
         transfer = channel_output_matrix(outputs, response, band) @ motion
-        transfer[..., 0] += outputs.to_wind(response.excitation, 1)[..., 0, band].mT  # directly
+        direct = outputs.to_wind(response.excitation, 1)[:, 0] + np.zeros(len(omega))
+        transfer[..., 0] += direct[:, band].T
         # The rotor's own channels have their peaks in the records already.
         transfer[..., np.isin(outputs.names, ROTOR_CHANNELS), :] = 0.0
         to_wind = transfer[..., 0].mT

@@ -313,7 +313,6 @@ SHORT_FORMS = [
     ShortForm(
         "raft_farm {shared}", "tension # RAFT # # %", reference="reference/external/shared_lines"
     ),
-    ShortForm("rare_offsets", "all hours # # # #", {"SEEDS": [1], "HOURS": 2, "HOUR": 300.0}),
     ShortForm("readme_figure", writes=["docs/figures/oc4.png"]),
     ShortForm("rotor_sampling oc4", "4 times # ... # SE, # passes", {"WINDS": "WINDS[-1:]"}),
     ShortForm("rotor_sampling --seas oc4", "own sea # ... # SE, # passes", {"SEAS": "SEAS[-1:]"}),

@@ -203,10 +203,12 @@ def test_the_tables_of_corrected_channels_name_their_load_cases(storm, channels,
     alert = Alert(severity=INFO, code="corrected", message="", states=("storm",), channels=channels)
     loads = replace(storm.loads, alerts=(alert,))
     document = fatigue_document(replace(storm, loads=loads))
-    named = {name for name, tables in document.sheets if any("(storm)" in t.note for t in tables)}
+    named = {
+        name for name, tables in document.sheets if any("in 'storm'" in t.note for t in tables)
+    }
     assert {"Design loads", "Contemporaneous loads", "Mooring lines", "Anchors"} <= named
     assert ("Tower" in named) == has_tower_note
-    assert any("(storm)" in text for text in document.summary if isinstance(text, str))
+    assert any("in 'storm'" in text for text in document.summary if isinstance(text, str))
     assert document.data["corrected"] == [{"load_case": "storm", "channels": channels}]
 
 

@@ -73,14 +73,26 @@ def test_five_directions_give_the_maximum_of_all(results):
     """Against 360 projections, each with its own skewness and kurtosis; without harmonics."""
     item, angles = results[1], np.radians(np.arange(360))
     rows = np.stack([np.cos(angles), np.sin(angles)], axis=1)
-    found = statistics(item.point.outputs, item.response, 3600.0, rotor=item.rotor, rainflow=False)
+    found = statistics(item.point.outputs, item.response, 3600.0, rainflow=False)
     for name, pair in COMPONENTS.items():
         outputs = join_outputs([combined(item.point.outputs, pair, row) for row in rows])
         m0, _, m2, _ = channel_moments(outputs, item.response).T
-        shape = channel_shape(outputs, item.response, m0, item.rotor.cumulants)
+        shape = channel_shape(outputs, item.response, m0)
         above, _ = expected_deviations(np.sqrt(m0), upcrossing_rate(m0, m2), 3600.0, shape=shape)
         expected = (channel_mean(outputs, item.response) + above).max()
         assert found.maximum[found.index(name)] == pytest.approx(expected, rel=2e-4)  # 1 - cos 1°
+
+
+def test_the_peaks_of_the_rotors_records_are_those_of_the_worst_direction(results):
+    """Against 72 projections, each with its own peaks in the records."""
+    item, angles = results[1], np.radians(np.arange(0, 360, 5))
+    own, rows = item.point.outputs, np.stack([np.cos(angles), np.sin(angles)], axis=1)
+    for name, pair in COMPONENTS.items():
+        projections = [combined(own, pair, row, f"at {k}") for k, row in enumerate(rows)]
+        outputs = join_outputs([own, *projections])
+        found = statistics(outputs, item.response, 3600.0, rotor=item.rotor, rainflow=False)
+        expected = found.select([f"at {k}" for k in range(len(rows))]).maximum.max()
+        assert found[name].expected_maximum == pytest.approx(expected, rel=5e-3)
 
 
 def test_a_vector_with_one_component_is_that_component(results):

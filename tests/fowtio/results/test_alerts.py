@@ -23,7 +23,6 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
 from model.environment.sea import breaking_height
 from model.system.limit_cycle import drag_damping_ratio
-from tests.support import ROOT
 from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
@@ -167,23 +166,6 @@ def test_moorings_of_another_depth(trial):
         if a.code == "mooring_depth"
     )
     assert "200 m of water, but the hull is in 210 m" in alert.message
-
-
-@pytest.mark.extended
-@pytest.mark.parametrize(
-    ("floater", "case", "code", "channels"),
-    [
-        ("semi_15mw", "low", "non_gaussian", ("YawBrMxp",)),
-        ("semi_10mw", "high", "rare_offsets", ("T[1]", "T[2]")),
-    ],
-)
-def test_a_warning_names_the_channels_that_miss_the_simulation(floater, case, code, channels):
-    """The channels are those with large errors in validation/scorecard/statistics.csv."""
-    model = fowtio.build(ROOT / "validation" / "scorecard" / floater / "study.fowt")
-    results = fowtio.analyse(model, [one for one in model.cases if one.name == case])
-    (alert,) = (a for a in results.alerts if a.code in ("non_gaussian", "rare_offsets"))
-    assert (alert.code, alert.severity) == (code, "warning")
-    assert all(name in alert.message and name in alert.channels for name in channels)
 
 
 def serious(alerts):

@@ -379,6 +379,6 @@ def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
 def test_moorings_that_stiffen_within_the_motion_are_named(oc4_folder):
     """Lines of 3 % slack, pulled almost straight by the wind."""
     study = oc4_folder.parent / "thesis_optima" / "table38" / "table38.fowt"
-    found = [a.message for a in run_study(fowtio.load(study)).alerts if a.code == "stiffening"]
-    assert len(found) == 1
-    assert "offset and tensions in 'cut_out'" in found[0]
+    model = fowtio.build(study)
+    alerts = fowtio.analyse(model, settings=model.settings.linear).alerts
+    assert "cut_out" in {case for a in alerts if a.code == "taut_line" for case in a.states}

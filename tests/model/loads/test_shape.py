@@ -13,7 +13,6 @@ from model.loads.extremes import hermite_ratio
 from model.loads.non_gaussian import channel_shape
 from model.system.assemble import equilibrium
 from model.system.response import solve
-from model.turbine.control.cumulants import thrust_cumulants
 from tests.support.hydro_cases import with_wave_drift
 
 SEA = SeaState(kind="jonswap", significant_height=8.0, peak_period=11.0, gamma=2.0)
@@ -75,36 +74,6 @@ def test_a_tension_that_grows_with_the_square(oc4, oc4_omega):
     third, fourth = shape_of(replace(outputs, curvature=curvature), response)
     assert third[0] == pytest.approx(3 * 0.3 + 0.3**3, rel=1e-3)
     assert fourth[0] == pytest.approx(12 * 0.3**2 + 3 * 0.3**4, rel=1e-3)
-
-
-def test_a_stiff_floater_whose_thrust_grows_with_the_square_of_the_wind(simple_body):
-    """x = a (u + c (u² - v)) of a Gaussian wind u of variance v: κ₃ = a³ (6 c v² + 8 c³ v³).
-
-    κ₄ = 48 a⁴ (c² v³ + c⁴ v⁴). 5 %: a record of 200,000 independent values.
-    """
-    stiffness, slope, c, count = 1e6, 2e5, 0.2, 400_000
-    system = simple_body(
-        mass=np.eye(6),
-        stiffness=stiffness * np.eye(6),
-        dofs=("surge",),
-        wind_force=slope * np.eye(6)[0],
-    )
-    omega = np.linspace(0.002, 1.6, 100)
-    lines = np.fft.rfft(np.random.default_rng(5).normal(size=count))
-    wind = np.fft.irfft(lines * (np.arange(len(lines)) < count // 4))  # its square has all lines
-    wind /= wind.std()
-    both = (np.fft.rfft(w)[: count // 2] * 2 / count for w in (wind + c * (wind**2 - 1), wind))
-    whole, linear = both
-    group = linear[:, None], (whole - linear)[:, None], np.ones(1)
-    basis = np.array([1 + 1j * omega, 2 - 1j * omega])  # the floater's constant is their sum
-    thrust = thrust_cumulants(np.linspace(0, 1.6, count // 2), omega, basis, [group])
-    spectra = replace(input_spectra(omega, SEA), wind_spectrum=np.full(100, 1 / 1.598))
-    response = solve(system, equilibrium(system), spectra, drag="none")
-    outputs = make_outputs(["x"], ["m"], ("surge",), position=np.eye(1))
-    third, fourth = channel_shape(outputs, response, np.ones(1), thrust)
-    a = slope / stiffness
-    assert third[0] == pytest.approx(a**3 * (6 * c + 8 * c**3), rel=0.05)
-    assert fourth[0] == pytest.approx(48 * a**4 * (c**2 + c**4), rel=0.05)
 
 
 def test_hermite_model():

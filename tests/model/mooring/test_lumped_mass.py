@@ -69,10 +69,10 @@ def test_a_long_wave_loads_a_line_as_a_current_of_its_velocity_does(semi):
 
 
 @pytest.mark.parametrize(("height", "is_warned"), [(5.0, False), (11.0, True)])
-def test_run_warns_if_the_shape_of_a_line_changes_much(semi, height, is_warned):
+def test_the_linear_analysis_warns_if_the_shape_of_a_line_changes_much(semi, height, is_warned):
     (storm,) = study_of("semi_15mw").cases
     case = replace(storm, turbulence=None, sea=replace(storm.sea, significant_height=height))
-    alerts = loads_alerts(semi, list(fowtio.analyse(semi, [case])))
+    alerts = loads_alerts(semi, list(fowtio.analyse(semi, [case], semi.settings.linear)))
     assert any(alert.code == "line_shape" for alert in alerts) == is_warned
 
 

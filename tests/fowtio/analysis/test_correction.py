@@ -1,0 +1,104 @@
+"""Load cases beyond the linear range."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.analysis import correction
+from fowtio.cache import without_reuse
+from fowtio.errors import ModelError
+from fowtio.results import tables
+from model.loads.resultants import OFFSET
+
+SCORECARD = Path(__file__).parents[3] / "validation" / "scorecard"
+
+
+def scorecard_case(floater, name):
+    model = fowtio.build(SCORECARD / floater / "study.fowt")
+    return model, next(case for case in model.cases if case.name == name)
+
+
+def codes(results, severity):
+    return {alert.code for alert in results.alerts if alert.severity == severity}
+
+
+@pytest.fixture(scope="module")
+def taut():
+    """The linear results of a storm that pulls line 1 of the 10 MW semisubmersible taut."""
+    model, case = scorecard_case("semi_10mw", "storm")
+    return fowtio.analyse(model, [case], model.settings.linear)
+
+
+def test_the_linear_result_alone_has_a_warning(taut):
+    assert taut[0].correction is None
+    (alert,) = (alert for alert in taut.alerts if alert.code == "taut_line")
+    assert alert.severity == "warning"
+    assert "T[1]" in alert.channels
+
+
+def test_an_ordinary_load_case_needs_no_record(taut, monkeypatch):
+    monkeypatch.delattr(correction, "simulate_channels")
+    (case,) = taut.cases
+    mild = replace(
+        case, wind_speed=0.0, turbulence=None, sea=replace(case.sea, significant_height=3)
+    )
+    results = fowtio.analyse(taut.model, [mild])
+    assert results[0].correction is None
+    assert not {"corrected", "taut_line"} & {alert.code for alert in results.alerts}
+
+
+@pytest.mark.parametrize(("failing", "hours"), [((), 6.0), ((1, 4), 5.0), ((0, 1, 2, 3), None)])
+def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
+    def sines(result, given):
+        if given.seed in failing:
+            raise ModelError("no convergence")
+        sine = np.sin(2 * np.pi * np.arange(given.count) / 80)
+        return dict.fromkeys(result.statistics.names, 10 + sine)
+
+    monkeypatch.setattr(correction, "simulate_channels", sines)
+    with without_reuse():
+        result = correction.corrected(replace(taut[0], settings=taut.model.settings))
+    assert bool(result.known_nonlinearities) == bool(failing)
+    assert (result.correction and result.correction.duration / 3600) == hours
+    expected = 11.0 if hours else taut[0].largest["T_a[1]"]
+    assert result.largest["T_a[1]"] == pytest.approx(expected)
+    assert result.largest["TwrBsMyt"] == taut[0].largest["TwrBsMyt"]
+
+
+@pytest.mark.extended
+def test_a_taut_line_has_the_peak_of_long_simulations(taut):
+    """27 hours of nonlinear records give 3.1 MN above the mean, with a standard error of 5 %."""
+    results = fowtio.analyse(taut.model, taut.cases)
+    item, tension = results[0], results[0].statistics["T[1]"]
+    error = np.hypot(tension.expected_maximum_standard_error, 0.05 * 3.1e6)
+    assert 0.04 < error / 3.1e6 < 0.12
+    assert tension.expected_maximum - tension.mean == pytest.approx(3.1e6, abs=2 * error)
+
+    # The anchor has the peak of the fairlead, less the weight of the hanging line.
+    anchor = item.statistics["T_a[1]"]
+    assert anchor.std == pytest.approx(tension.std, rel=0.05)
+    assert item.largest[OFFSET] == pytest.approx(item.largest["PtfmSurge"], rel=0.01)
+    np.testing.assert_array_equal(item.spectra, taut[0].spectra)
+    assert "corrected" in codes(results, "info")
+    assert "taut_line" not in codes(results, "warning")
+    assert "tensions and offsets in 'storm'" in tables.summary([item]).note
+    assert "T[1]" in [row[0] for row in tables.standard_errors(item).rows]
+
+
+@pytest.mark.extended
+def test_the_roll_moment_of_the_yaw_bearing_follows_the_torque_near_rated_wind_speed():
+    """Three hours of simulate and one of OpenFAST both give 9.96 MN m, with an error of 6 %."""
+    model, case = scorecard_case("semi_15mw", "low")
+    moment = fowtio.analyse(model, [case])[0].statistics["YawBrMxp"]
+    assert moment.mean - moment.expected_minimum == pytest.approx(9.96e6, rel=0.12)
+
+
+@pytest.mark.slow
+def test_large_rotations_reverse_the_flapwise_moment_of_the_barges_blade():
+    """Three hours of simulate give 17.2 MN m below the mean, and OpenFAST 18.6, each ± 12 %."""
+    model, case = scorecard_case("barge_5mw", "high")
+    moment = fowtio.analyse(model, [case])[0].statistics["RootMyb1"]
+    assert moment.mean - moment.expected_minimum == pytest.approx(17.5e6, rel=0.25)
