@@ -24,8 +24,8 @@ from model.system.response import Response
 from model.turbine.control.response import ROTOR_SIGNALS
 
 _STEPS = 128  # of the slow part in one record
-_LEVELS = 64  # at which the distribution of the peaks is evaluated
-_MARGIN = 6.0  # σ of the rest, by which the levels exceed the range of the slow part
+_LEVELS = 40  # at which the distribution of the peaks is evaluated
+_MARGINS = np.array([2.0, 6.0])  # σ of the rest, by which they extend beyond the slow maxima
 _NARROWEST = 0.5  # σ of the rest at least, in steps of the levels; they would miss a smaller one
 
 
@@ -120,18 +120,26 @@ class SlowChannels:
             gains = (scale * self.per_input[k]).astype(np.complex64)
             slow = fourier.series((gains[:, None] @ records.inputs)[:, 0].T, _STEPS, axis=1)
             rest = np.sqrt(max(1 - slow_variance[k] / m0[k], 0.0))
-            crossings = rate[k] * signals.length
-            found[:, *k] = _standardised(
-                slow, rest, crossings, signals.probability, duration / signals.length
-            )
-            found[:2, *k] /= peak_factor(rate[k], duration)
+            slow -= np.float32(signals.probability @ slow.mean(axis=1))
+            rice = rest, rate[k] * signals.length, signals.probability, duration / signals.length
+            peaks = np.array([_expected_peak(slow, *rice), _expected_peak(-slow, *rice)])
+            found[:2, *k] = peaks / peak_factor(rate[k], duration)
+            found[2:, *k] = _cumulants(slow, signals.probability)
         return RecordPeaks(*found)
 
 
-def _standardised(
+def _cumulants(slow: NDArray, probability: NDArray) -> tuple[float, float]:
+    """Return the third and fourth cumulants of records (records, times) without a mean."""
+    square = slow * slow
+    sums = square.sum(axis=1), np.vecdot(square, slow), np.vecdot(square, square)
+    second, third, fourth = np.array(sums) @ probability / slow.shape[1]
+    return third, fourth - 3 * second**2
+
+
+def _expected_peak(
     slow: NDArray, rest: float, crossings: float, probability: NDArray, count: float
-) -> tuple[float, float, float, float]:
-    """Return the peaks above and below the mean, skewness and kurtosis of a channel with σ = 1.
+) -> float:
+    """Return the expected maximum of a channel with a mean of 0 and a σ of 1.
 
     Parameters
     ----------
@@ -146,56 +154,36 @@ def _standardised(
     count : float
         Records in the duration of the extremes.
     """
-    highest, lowest = slow.max(axis=1), slow.min(axis=1)
-    weights = probability.astype(np.float32)
-    margin = _MARGIN * max(rest, 0.1)
-    levels = np.linspace(lowest.min() - margin, highest.max() + margin, _LEVELS, dtype=np.float32)
-    step = levels[1] - levels[0]
+    highest = slow.max(axis=1)
+    below, above = _MARGINS * max(rest, 0.01)
+    levels = np.linspace(highest.min() - below, highest.max() + above, _LEVELS, dtype=np.float32)
+    step = float(levels[1] - levels[0])
     time_at_level = np.zeros((len(slow), _LEVELS), np.float32)
-    powers = np.zeros((len(slow), 4))
-    _count_levels(np.ascontiguousarray(slow), float(levels[0]), float(step), time_at_level, powers)
+    _count_levels(np.ascontiguousarray(slow), float(levels[0]), step, time_at_level)
 
     # Where the slow part is s, the level x is crossed at the rate ν exp(-(x - s)² / 2σ²) / σ, with
     # the σ of the rest. Sharing a sample between two levels has spread it by step² / 6 already.
-    std = np.sqrt(max(rest**2 - step**2 / 6, (_NARROWEST * step) ** 2))
+    std = max(rest**2 - step**2 / 6, (_NARROWEST * step) ** 2) ** 0.5
     exponent = np.minimum(((levels[:, None] - levels) / std) ** 2 / 2, 40.0)
     per_time = (crossings / std * np.exp(-exponent)).astype(np.float32)
     not_crossed = np.exp(-np.minimum(time_at_level @ per_time, 40.0))  # (records, levels)
     # A level that the slow part itself passes is exceeded for certain.
-    stays_below = weights @ (not_crossed * _ramp((levels - highest[:, None]) / step))
-    stays_above = weights @ (not_crossed * _ramp((lowest[:, None] - levels) / step))
+    not_crossed *= np.clip((levels - highest[:, None]) / step + 0.5, 0.0, 1.0)
 
     # The largest value of n records has the distribution Fⁿ.
-    maximum = levels[-1] - np.trapezoid((stays_below / stays_below[-1]) ** count, levels)
-    minimum = levels[0] + np.trapezoid((stays_above / stays_above[0]) ** count, levels)
-    mean, second, third, fourth = probability @ powers
-    variance = second - mean**2
-    third_cumulant = third - 3 * mean * second + 2 * mean**3
-    fourth_moment = fourth - 4 * mean * third + 6 * mean**2 * second - 3 * mean**4
-    return maximum - mean, mean - minimum, third_cumulant, fourth_moment - 3 * variance**2
-
-
-def _ramp(distance: NDArray) -> NDArray:
-    """Return a unit step at zero, which is spread over one step of the levels."""
-    return np.clip(distance + 0.5, 0.0, 1.0)
+    distribution = probability @ not_crossed
+    return float(levels[-1] - np.trapezoid((distribution / distribution[-1]) ** count, dx=step))
 
 
 @unmanaged
-def _count_levels(
-    series: NDArray, lowest: float, step: float, time_at_level: NDArray, powers: NDArray
-) -> None:
-    """Add the share of time at even levels (records, levels), and the mean powers (records, 4)."""
+def _count_levels(series: NDArray, lowest: float, step: float, time_at_level: NDArray) -> None:
+    """Add the share of time (records, levels) that series spend at even levels from the lowest."""
     records, times = series.shape
     per_step, share = 1 / step, 1 / times
     for record in range(records):
-        first = second = third = fourth = 0.0
         for value in series[record]:
             position = (value - lowest) * per_step
-            below = int(position)
-            time_at_level[record, below] += (below + 1 - position) * share
-            time_at_level[record, below + 1] += (position - below) * share
-            square = value * value
-            first, second = first + value, second + square
-            third, fourth = third + square * value, fourth + square * square
-        powers[record, 0], powers[record, 1] = first / times, second / times
-        powers[record, 2], powers[record, 3] = third / times, fourth / times
+            if position >= 0:
+                below = min(int(position), time_at_level.shape[1] - 2)
+                time_at_level[record, below] += (below + 1 - position) * share
+                time_at_level[record, below + 1] += (position - below) * share
