@@ -29,8 +29,9 @@ from model.loads.statistics import Statistics, join
 
 RECORD = 1800.0  # s at full scale; it has all frequencies of the default grid
 _SAMPLES = 14400  # of a record, which resolve loads of 2 Hz
-_RECORD_COUNTS = {TAUT: 12, LARGE_OFFSETS: 8, ROTATION: 8, SHAPE: 4}  # taut lines scatter most
-_WITH_BLADES = 4  # records with blade elements, which take five times as long
+_RECORD_COUNTS = {TAUT: 12, LARGE_OFFSETS: 8, SHAPE: 4}  # the peaks of taut lines scatter most
+_IN_ROTATIONS = 4  # records, each of which takes ten times as long
+_LOOSENESS = 3.0  # on the tolerances of a record; its error stays far below the sampling error
 _MOST_FAILURES = 0.25  # share of the records
 _DIVERGED = "the iteration of the nonlinear records does not converge"
 
@@ -95,14 +96,20 @@ def _counted(
     # parked rotor stay linear, because steady polars would make them vibrate falsely in stall.
     kinds = {effect.kind for effect in effects}
     with_blades = ROTATION in kinds and result.point.operation.parked is None
-    count = _WITH_BLADES if with_blades else max(_RECORD_COUNTS[kind] for kind in kinds)
+    count = _IN_ROTATIONS if ROTATION in kinds else max(_RECORD_COUNTS[kind] for kind in kinds)
     step = RECORD * result.model.time_scale / _SAMPLES
     progress = ProgressBar("%d of %d nonlinear records", 0, count)
     records: list[dict[str, np.ndarray]] = []
     failed = 0
     for number in range(count):
         seed = result.settings.seed * count + number
-        given = Realisation(count=_SAMPLES, step=step, seed=seed, linear_blades=not with_blades)
+        given = Realisation(
+            count=_SAMPLES,
+            step=step,
+            seed=seed,
+            linear_blades=not with_blades,
+            looseness=_LOOSENESS,
+        )
         try:
             with progress.step():
                 series = simulate_channels(result, given)

@@ -111,6 +111,8 @@ class Realisation:
     linear_blades : bool
         Whether the blade loads are linear in a random wind, up to 2 Hz. This is several times
         faster, and excludes stall. Thrust, torque and controller remain nonlinear.
+    looseness : float
+        Factor on the tolerances of the iteration.
     """
 
     count: int
@@ -126,6 +128,7 @@ class Realisation:
     release: Mapping[str, float] | None = None
     lead_in: Mapping[str, np.ndarray] | None = None
     linear_blades: bool = False
+    looseness: float = 1.0
 
 
 def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
@@ -180,6 +183,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
             # The results of each force in the frequency-domain solution of this load case
             results=result.response.forces,
             start=_initial_state(result, given),
+            looseness=given.looseness,
             report=lambda text: log.info(
                 f"simulating {result.case.name}, seed {given.seed}: {text}"
             ),

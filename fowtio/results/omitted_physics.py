@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
 from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.linear_range import largest_offset
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.errors import FowtioError
@@ -67,18 +68,21 @@ def measure_omitted_physics(item: LoadCaseResult) -> OmittedPhysics | None:
     if not study_lines:
         return None
     try:
-        (fuller,) = solve_cases(assemble_model(model, [item.case], item.settings)).case_results
+        (fuller,) = solve_cases(assemble_model(model, [item.case], item.settings.linear))
     except FowtioError as error:
         physics = " and ".join(study_lines)
         log.warning(f"the effect of {physics} on {item.case.name!r} is unknown: {error}")
         return None
+    # The further solution is linear, and keeps what nonlinear records have added to the first.
+    linear = replace(item, all_statistics=item.linear_statistics)
+    tension, offset = largest_tension(item), largest_offset(item)
     return OmittedPhysics(
         case=item.case.name,
         physics=tuple(study_lines),
-        tension=largest_tension(item),
-        tension_with_physics=largest_tension(fuller),
-        offset=largest_offset(item),
-        offset_with_physics=largest_offset(fuller),
+        tension=tension,
+        tension_with_physics=tension + largest_tension(fuller) - largest_tension(linear),
+        offset=offset,
+        offset_with_physics=offset + largest_offset(fuller) - largest_offset(linear),
     )
 
 
@@ -157,8 +161,3 @@ def largest_tension(item: LoadCaseResult) -> float:
     """Return the expected maximum [N] of all lines; 0 without any."""
     names = upper_tensions(item.model.mooring, item.largest)
     return float(max((item.largest[name] for name in names), default=0.0))
-
-
-def largest_offset(item: LoadCaseResult) -> float:
-    """Return the expected maximum of the horizontal offset [m]."""
-    return float(item.largest.get(OFFSET, 0.0))

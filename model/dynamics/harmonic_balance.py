@@ -165,6 +165,7 @@ def solve_periodic(
     results: Mapping[str, Any],
     start: InitialState | None = None,
     report: Callable[[str], object] = lambda text: None,
+    looseness: float = 1.0,
 ) -> PeriodicResponse:
     """Return the periodic response of forces to a record, by harmonic balance.
 
@@ -190,6 +191,8 @@ def solve_periodic(
         Further forces bring the motion there in the last `PULL_DURATION` of the period.
     report : callable, optional
         Receives a line of text on the progress of each iteration.
+    looseness : float
+        Factor on the final tolerances.
 
     Raises
     ------
@@ -222,7 +225,7 @@ def solve_periodic(
     with_start = (lambda x: x) if start is None else _pull_to_start(start, receptance, record)
     held = response(excitation)  # the part of the motion that is constant during a pass
     motion = held
-    rough, fine = TOLERANCES
+    rough, fine = TOLERANCES[0], looseness * TOLERANCES[1]
 
     def update(x: NDArray) -> NDArray:
         return with_start(held + response(residual_loads(x, weak=False)))
@@ -255,8 +258,8 @@ def solve_periodic(
         if stalling and not any(part.dominant for part in nonlinear):
             method = _MarchingSteps(stalling, nonlinear[stalling], dofs, receptance, record)
             limit = min(limit, _MAX_MARCHES)
-        name = "outer harmonic balance"
-        _fixed_point(next_pass, motion, dofs, PASS_TOLERANCE, method, limit, report_pass, name=name)
+        name, tolerance = "outer harmonic balance", looseness * PASS_TOLERANCE
+        _fixed_point(next_pass, motion, dofs, tolerance, method, limit, report_pass, name=name)
 
     return PeriodicResponse(motion, _channel_residuals(residuals, nonlinear, motion, dofs))
 
