@@ -226,6 +226,7 @@ class OperatingPoint:
     def release(self) -> None:
         """Free the tables with which load cases are solved. A further solution rebuilds them."""
         self.system.linear_turbine.release()
+        self.simulations.clear()
         if self.system.mooring is not None:
             self.system.mooring.line_models.clear()
         forget("operating point")  # this also frees the points of locked rotors

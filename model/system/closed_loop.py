@@ -286,10 +286,12 @@ def solve_closed_loop(
             linearised_std = _monitored_std(response, rotor)
 
         std_before, std = std, _monitored_std(response, rotor)
-        if passes > 1 and _relative_change(std, std_before) < PASS_TOLERANCE:
+        is_converged = passes > 1 and _relative_change(std, std_before) < PASS_TOLERANCE
+        if is_converged or passes == MAX_PASSES:
             break
         # The first pass takes the whole residual thrust, and later ones are under-relaxed.
         thrust += (residual_thrust(sample, rotor) - thrust) * (RELAXATION if passes > 1 else 1)
+        del sample  # the next pass needs its memory
     return ClosedLoopSolution(
         wind=wind,
         response=response,

@@ -225,6 +225,7 @@ def simulate_sample(
     signals = wind.signals(inputs, records.step)
     if probed is None:
         probed = _probed_response(wind, records, inputs, signals)
+    del inputs
 
     # Separate the signals into their means and the variation about the overall mean.
     weights = records.within_group
@@ -235,7 +236,7 @@ def simulate_sample(
     np.subtract(signals, means.mean(axis=0)[:, None], out=varying)
     is_constant = maxima.max(axis=1) == minima.min(axis=1)
     varying[:, is_constant] = 0.0  # rather than the rounding error of the mean
-    del inputs, signals  # the largest arrays of an analysis
+    del signals  # the largest array of an analysis
 
     # One group of records at a time stays in the processor's cache.
     thrust = []

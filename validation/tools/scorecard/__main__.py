@@ -56,7 +56,6 @@ from validation.tools.scorecard.tables import case_summary, simulation_headline
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
 STUDIES = Annotated[Path, typer.Argument(help="folder of study files, or of their folders")]
 OUT = Annotated[Path | None, typer.Option("-o", "--out", help="output folder; default: in results")]
-_SLOW = ("barge_5mw_storm", "tlp_5mw_storm")  # one hour of these takes ten minutes or more
 ONLY = Annotated[str, typer.Argument(help="part of the names of the load cases")]
 ACCEPT = Annotated[bool, typer.Option("--accept", help="publish the scores of all load cases")]
 
@@ -172,21 +171,24 @@ def statistics(
     ] = None,
     accept: ACCEPT = False,
 ) -> None:
-    """Compare fowtio run with hours of fowtio simulate."""
+    """Compare fowtio run with hours of fowtio simulate; other load cases keep their scores."""
+    stored = read_scores(FOLDER / "statistics.csv")
     out, scores = output_folder(out, "statistics"), {}
     for name, study, case in paired_cases(out, only):
-        if name in _SLOW and not (only and hours):
+        if name not in stored.index and not (only and hours):
             continue
         print(name, flush=True)
         try:
             if hours:
-                reference = simulated_hours(name, study, case, hours)
+                reference, length = simulated_hours(name, study, case, hours), hours
             else:
-                reference = stored_reference(read_scores(FOLDER / "statistics.csv").loc[name])
-            scores[name] = score_run(study, case, reference)
+                reference, length = stored_reference(stored.loc[name]), stored.loc[name, "hours"]
+            scores[name] = score_run(study, case, reference).assign(hours=length)
         except ModelError as error:
             print(f"  left out: {error}", flush=True)
-    _report("statistics", scores, out, accept=accept and not only, renews_hours=bool(hours))
+    if accept and scores:
+        scores = {name: stored.loc[name] for name in stored.index.unique("case")} | scores
+    _report("statistics", scores, out, accept=accept, renews_hours=bool(hours))
 
 
 @app.command()
