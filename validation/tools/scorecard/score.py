@@ -26,6 +26,7 @@ STATISTICS = (*TOLERANCES, "maximum", "minimum")
 HOLDS, FAILS, MISSING = "holds", "fails", "missing"
 STUDY = "study.fowt"
 WITHOUT_DECK = "files*.fowt"  # beside a STUDY, whose floater and references they share
+_CODES = ("alerts", "warnings")  # columns of text, which may be empty
 _RESOLUTION = 1e-5  # of |mean| + 1 in SI units; a smaller σ is rounding in single precision
 _NOISE = 0.2  # per cent of a statistic; allows for rounding in iterations on other processors
 
@@ -169,13 +170,10 @@ def write_scores(scores: pd.DataFrame, path: Path) -> None:
 def read_scores(path: Path) -> pd.DataFrame:
     """Read a file of `write_scores`; raise ModelError if it is another table."""
     try:
-        return pd.read_csv(
-            path,
-            index_col=["case", "channel"],
-            converters=dict.fromkeys(("alerts", "warnings"), str),
-        )
+        scores = pd.read_csv(path, index_col=["case", "channel"], dtype=dict.fromkeys(_CODES, str))
     except ValueError as error:
         raise ModelError(f"{path}: expected a table of scores ({error})") from None
+    return scores.fillna(dict.fromkeys(_CODES, ""))
 
 
 def changes(baseline: pd.DataFrame, scores: pd.DataFrame) -> list[str]:
