@@ -115,7 +115,7 @@ def _counted(
                 series = simulate_channels(result, given)
         except ModelError:
             failed += 1
-            if failed > _MOST_FAILURES * count:
+            if failed > max(_MOST_FAILURES * count * bool(records), 1):  # or the first two
                 return None, len(records), failed
         else:
             records.append({name: values for name, values in series.items() if name in recorded})

@@ -3,7 +3,7 @@
 Theory: docs/theory/methods.md#load-cases-beyond-the-linear-range
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import compress
 
 import numpy as np
@@ -20,6 +20,7 @@ from model.mooring.system import tension_names
 ROTATION, LARGE_OFFSETS, TAUT, SHAPE = "rotation", "offset", "taut", "shape"  # the kinds
 LARGE_ANGLE, LARGE_OFFSET = 15.0, 0.25  # degrees, and a fraction of the depth
 CAPSIZING_ANGLE = 60.0  # degrees
+_VARYING = 1 / 3  # of those limits; the nonlinear terms of a smaller deviation are nine times less
 # With this ratio of stiffnesses, linear σ of offset and tension are a tenth too large. They are
 # 7 % too large for the DTU 10 MW turbine of the validation, whose ratio is 3.
 _STIFFENING = 3.9
@@ -58,12 +59,21 @@ def _of_moorings(result: LoadCaseResult) -> tuple[str, ...]:
 
 
 def _large_motions(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+    """Yield large rotations and offsets, unless they are mostly those of the equilibrium."""
+    statistics = result.all_statistics
+    deviations = np.maximum(statistics.extreme, statistics.extreme_below)
+    deviation = dict(zip(statistics.names, deviations.tolist(), strict=True))
+
+    def varies(channels: Sequence[str], limit: float) -> bool:
+        return any(deviation.get(name, 0.0) > _VARYING * limit for name in channels)
+
     angles = largest_angles(result)
-    if large := [f"{name} of {size:.0f}°" for name, size in angles.items() if size > LARGE_ANGLE]:
+    large = [f"{name} of {size:.0f}°" for name, size in angles.items() if size > LARGE_ANGLE]
+    if large and varies([*COMPONENTS[HEEL], "PtfmYaw"], np.radians(LARGE_ANGLE)):
         cause = f"the floater reaches a {' and a '.join(large)}"
-        yield Nonlinearity(ROTATION, cause, result.all_statistics.names, max(angles.values()))
-    depth = result.model.depth
-    if (offset := largest_offset(result)) > LARGE_OFFSET * depth:
+        yield Nonlinearity(ROTATION, cause, statistics.names, max(angles.values()))
+    depth, offset = result.model.depth, largest_offset(result)
+    if offset > LARGE_OFFSET * depth and varies(COMPONENTS[OFFSET], LARGE_OFFSET * depth):
         cause = f"the floater reaches an offset of {offset:.0f} m in {depth:g} m of water"
         yield Nonlinearity(LARGE_OFFSETS, cause, _of_moorings(result), offset)
 

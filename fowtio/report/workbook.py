@@ -57,7 +57,7 @@ def write_workbook(
                 _write_numbers(sheet, content, style)
             else:
                 _write_tables(sheet, content, style, title if k == 0 else "")
-    write_file(path, image.getbuffer())
+    write_file(path, image.getvalue())
 
 
 def _sheet_name(name: str, used: Sequence[str]) -> str:

@@ -63,7 +63,7 @@ def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected, ends = deck.run(case), ["AttachA", "AttachB"]
     with deck.table("MoorDyn.dat", "UnstrLen") as table:
-        table.loc[line - 1, ends] = table.loc[line - 1, ends[::-1]].to_numpy()
+        table.loc[line - 1, ends] = table.loc[line - 1, ends[::-1]].tolist()
     a, b = f"T_a[{line}]", f"T[{line}]"  # MoorDyn's AnchTen is at end A, its FairTen at end B
     assert_same(deck.run(case), expected.rename({a: b, b: a}))
 

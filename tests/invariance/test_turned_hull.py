@@ -62,7 +62,8 @@ CASES = (
 def model_of(folder, turn):
     hull = folder / f"turned{turn}.toml"
     hull.write_text(HULL.format(turn=turn))
-    return fowtio.build(fowtio.new_study(hull, hull.with_suffix(""), depth=200.0, tune=False).study)
+    study = fowtio.load(fowtio.new_study(hull, hull.with_suffix(""), depth=200.0, tune=False).study)
+    return fowtio.build(replace(study, settings=study.settings.linear))
 
 
 @pytest.mark.parametrize(

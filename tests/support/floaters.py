@@ -112,6 +112,7 @@ class Floater:
             "Invariance test",
             "main.fst Deck",
             "True AnchorTensions",
+            "False NonlinearRecords",  # their random phases differ between equivalent descriptions
             *(f"{value} {name}" for name, value in case.items() if name in OPTIONS),
             "---",
             f"{len(rows)} NStates",

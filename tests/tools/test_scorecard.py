@@ -264,12 +264,15 @@ def test_a_peak_is_the_larger_extreme_of_a_design_channel():
         ("taut_line", "T[1]", "maximum", "semi_10mw/storm", "spar_5mw/storm"),
     ],
 )
-def test_a_load_that_is_a_tenth_below_openfast_is_named(code, channel, statistic, wrong, right):
+def test_a_linear_load_that_is_a_tenth_below_openfast_is_named(
+    code, channel, statistic, wrong, right
+):
     for name in (wrong, right):
         floater, case = name.split("/")
         study = load(FOLDER / floater / "study.fowt")
+        cases = (named_case(study.cases, case),)
         (scored,) = score.score_study(
-            floater, replace(study, cases=(named_case(study.cases, case),))
+            floater, replace(study, cases=cases, settings=study.settings.linear)
         )
         warning = dict(zip(scored.codes, scored.alerts, strict=True)).get(code, "")
         error = scored.channels.loc[channel, f"{statistic}_error"]

@@ -50,7 +50,9 @@ def test_an_ordinary_load_case_needs_no_record(taut, monkeypatch):
     assert not {"corrected", "taut_line"} & {alert.code for alert in results.alerts}
 
 
-@pytest.mark.parametrize(("failing", "hours"), [((), 6.0), ((1, 4), 5.0), ((0, 1, 2, 3), None)])
+@pytest.mark.parametrize(
+    ("failing", "hours"), [((), 6.0), ((1, 4), 5.0), ((0, 1), None), ((3, 5, 7, 9), None)]
+)
 def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
     def sines(result, given):
         if given.seed in failing:
@@ -80,7 +82,9 @@ def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     # The anchor has the peak of the fairlead, less the weight of the hanging line.
     anchor = item.statistics["T_a[1]"]
     assert anchor.std == pytest.approx(tension.std, rel=0.05)
-    assert item.largest[OFFSET] == pytest.approx(item.largest["PtfmSurge"], rel=0.01)
+    surge, sway = item.largest["PtfmSurge"], item.largest["PtfmSway"]
+    assert max(surge, sway) < item.largest[OFFSET] < np.hypot(surge, sway)
+    assert OFFSET in item.correction.channels
     np.testing.assert_array_equal(item.spectra, taut[0].spectra)
     assert "corrected" in codes(results, "info")
     assert "taut_line" not in codes(results, "warning")

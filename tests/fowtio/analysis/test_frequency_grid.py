@@ -189,7 +189,7 @@ def test_an_unresolved_load_case_is_independent_of_the_table(tlp):
     current = Current(depth_independent=1.2, depth_independent_heading=1.0)
     case = replace(steady_case(0.0), sea=storm.sea, current=current)
     mild = replace(case, name="mild", sea=replace(storm.sea, significant_height=0.01))
-    settings = replace(DEFAULT, frequency_count=200, max_iterations=30)
+    settings = replace(DEFAULT.linear, frequency_count=200, max_iterations=30)
     alone, among = (fowtio.analyse(model, cases, settings)[0] for cases in ([case], [case, mild]))
     assert alone.unresolved_peaks
     assert among.statistics.std == pytest.approx(alone.statistics.std, rel=2e-3)

@@ -148,7 +148,7 @@ def test_a_free_generator_closes_the_loop(study, deck):
     assert np.isclose(model.turbines[0].rotor(model).inertia, 43_784_725, rtol=4e-3)
     sea = fowtio.SeaState(significant_height=2.0, peak_period=8.0)
     case = fowtio.LoadCase(name="above", wind_speed=16.0, turbulence="B", sea=sea)
-    (result,) = fowtio.analyse(model, [case], Settings(frequency_count=80, realisations=16))
+    (result,) = fowtio.analyse(model, [case], Settings(frequency_count=80, realisations=16).linear)
     statistics = result.statistics.select(["RotSpeed", "GenPwr"])
     assert statistics.mean == pytest.approx([entry.rated_speed, entry.rated_power], rel=0.03)
     assert statistics.std[0] > 0.02 * entry.rated_speed

@@ -185,5 +185,6 @@ def test_the_spar_of_nrel_with_the_generic_controller(cli, tmp_path):
 @pytest.mark.reference("reference/fast7_decks")
 def test_the_barge_of_nrel_is_that_of_its_later_deck():
     """The published pitch period is 11.9 s, and the bundled barge has the same numbers."""
-    found = periods(fowtio.analyse(fowtio.build(NREL / "barge/Test22.fst")))
+    model = fowtio.build(NREL / "barge/Test22.fst")
+    found = periods(fowtio.analyse(model, settings=model.settings.linear))
     assert found["pitch"] == pytest.approx(11.9, rel=0.03)

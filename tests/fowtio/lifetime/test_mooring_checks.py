@@ -172,7 +172,8 @@ def test_taut_legs_lift_their_anchors_along_their_chord(taut_study):
 def test_a_slack_rope_on_the_seabed_fails(taut):
     slack = taut.scaled("mooring.length", np.tile([1.0, 1.06, 1.0], 3))
     slack = replace(slack, mooring=replace(slack.mooring, dynamics=None))
-    found = fowtio.fatigue_study(slack, cases=[replace(WAVES, hours=0.0)])
+    cases = [replace(WAVES, hours=0.0)]
+    found = fowtio.fatigue_study(fowtio.analyse(slack, cases, slack.settings.linear), cases=cases)
     row = found.criteria["Rope length on the seabed"]
     assert (row.result, row.value > 0, found.verdict.result) == ("failed", True, "failed")
 

@@ -22,6 +22,7 @@ STUDY = """------- FOWTIO STUDY FILE -------
 Storms on tendons
 ------- MODEL -------
 "{deck}"  Deck
+False  NonlinearRecords
 ------- LOAD CASES -------
 Name    WindSpeed  Turbulence  Spectrum  Hs   Tp    WaveDir
 (-)     (m/s)      (- or %)    (-)       (m)  (s)   (deg)

@@ -147,7 +147,8 @@ def test_blades_of_another_rotor_are_noticed():
 
 @pytest.mark.extended
 def test_channels_are_marked_without_the_blade_model():
-    model = fowtio.build(with_matrices(spar()))
+    study = with_matrices(spar())
+    model = fowtio.build(replace(study, settings=study.settings.linear))
     case = model.source.load_cases[0]
     result = fowtio.analyse(model, [case])[0]
     assert "no_blade_data" in {alert.code for alert in all_alerts(model, [result])}

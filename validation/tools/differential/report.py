@@ -30,7 +30,7 @@ def write_results(results: pd.DataFrame, path: Path) -> None:
 
 def read_results(path: Path) -> pd.DataFrame:
     """Read a file of `write_results`."""
-    return pd.read_csv(path, index_col="name").fillna({"alert": ""})
+    return pd.read_csv(path, index_col="name", dtype={"alert": str}).fillna({"alert": ""})
 
 
 def differential_document(results: pd.DataFrame) -> Document:

@@ -95,7 +95,8 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         sizes = model.reference().dimensions
         designs = np.array([list((sizes | {"draft": 1.1 * sizes["draft"]}).values())])
     study = fowtio.load(model.export("best", designs[0], tmp_path / "best"))
-    assert study.settings == model.settings
+    assert study.settings.linear == model.settings
+    study = replace(study, settings=model.settings)
     exported = fowtio.build(study)
     results = fowtio.analyse(exported, study.cases[1:], study.settings)
     expected = {

@@ -126,7 +126,8 @@ def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
 @pytest.mark.extended
 @pytest.mark.parametrize("name", cases.SEAS)
 def test_sea_of_a_deck(tmp_path, name):
-    results = fowtio.run_study(cases.write_sea(tmp_path, cases.SEAS[name]))
+    model = fowtio.build(cases.write_sea(tmp_path, cases.SEAS[name]))
+    results = fowtio.analyse(model, settings=model.settings.linear)
     waves, hydro = results[0].response.excitation, results[0].point.system.hydro
     variance = waves.wave_spectrum * integration_weights(waves.omega)
     force = np.tensordot(variance, np.abs(excitation_at(hydro, waves.omega, waves.heading)) ** 2)
