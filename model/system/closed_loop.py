@@ -273,7 +273,9 @@ def solve_closed_loop(
     probed = None  # the rotor's response to the probes; later passes reuse it
     std = _monitored_std(response, rotor)
     linearised_std = std  # σ for which drag and moorings were last linearised
-    for passes in range(1, MAX_PASSES + 1):
+    passes = 0
+    while True:
+        passes += 1
         to_thrust = None if records.is_turbulent else floater.receptance(rotor)[..., THRUST]
         sample = simulate_pass(wind, response, rotor, records, thrust, probed, to_thrust)
         rotor = identify(sample, start.nacelle)
@@ -288,18 +290,17 @@ def solve_closed_loop(
         std_before, std = std, _monitored_std(response, rotor)
         is_converged = passes > 1 and _relative_change(std, std_before) < PASS_TOLERANCE
         if is_converged or passes == MAX_PASSES:
-            break
+            return ClosedLoopSolution(
+                wind=wind,
+                response=response,
+                rotor=rotor,
+                sample=sample,
+                passes=passes,
+                residual=_relative_change(std, std_before),
+            )
         # The first pass takes the whole residual thrust, and later ones are under-relaxed.
         thrust += (residual_thrust(sample, rotor) - thrust) * (RELAXATION if passes > 1 else 1)
         del sample  # the next pass needs its memory
-    return ClosedLoopSolution(
-        wind=wind,
-        response=response,
-        rotor=rotor,
-        sample=sample,
-        passes=passes,
-        residual=_relative_change(std, std_before),
-    )
 
 
 def _relative_change(values: NDArray, before: NDArray) -> float:
