@@ -34,6 +34,13 @@ class _GuardedFile(io.FileIO):
             self.failure = error
         return len(whole)
 
+    def readinto(self, buffer: Any, /) -> int:
+        """Fill a buffer, with zeros for what was never written; HDF5 would use what it held."""
+        whole = memoryview(buffer).cast("B")
+        count = super().readinto(whole)
+        whole[count:] = bytes(len(whole) - count)
+        return len(whole)
+
     def truncate(self, size: int | None = None, /) -> int:
         """Set the size of the file, or else note the failure."""
         try:
