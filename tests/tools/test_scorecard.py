@@ -258,14 +258,14 @@ def test_a_peak_is_the_larger_extreme_of_a_design_channel():
 
 
 @pytest.mark.parametrize(
-    ("code", "channel", "statistic", "wrong", "right"),
+    ("code", "channel", "words", "statistic", "wrong", "right"),
     [
-        ("blade_stall", "RootMxb1", "del", "spar_5mw/storm", "semi_15mw/storm"),
-        ("taut_line", "T[1]", "maximum", "semi_10mw/storm", "spar_5mw/storm"),
+        ("blade_stall", "RootMxb1", "RootMxb1", "del", "spar_5mw/storm", "semi_15mw/storm"),
+        ("taut_line", "T[1]", "line 1", "maximum", "semi_10mw/storm", "spar_5mw/storm"),
     ],
 )
 def test_a_linear_load_that_is_a_tenth_below_openfast_is_named(
-    code, channel, statistic, wrong, right
+    code, channel, words, statistic, wrong, right
 ):
     for name in (wrong, right):
         floater, case = name.split("/")
@@ -276,5 +276,5 @@ def test_a_linear_load_that_is_a_tenth_below_openfast_is_named(
         )
         warning = dict(zip(scored.codes, scored.alerts, strict=True)).get(code, "")
         error = scored.channels.loc[channel, f"{statistic}_error"]
-        assert (error < -10) == (channel in warning) == (name == wrong)
+        assert (error < -10) == (words in warning) == (name == wrong)
         assert bool(warning) == (name == wrong)

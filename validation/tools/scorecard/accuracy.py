@@ -197,7 +197,7 @@ def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
     """Return a sentence on the load cases that have a paired record, but no long simulations."""
     lacking = paired.index.unique("case").difference(errors.index.unique("case"))
     names = " and ".join(f"`{name}`" for name in lacking)
-    return f"The table lacks {names}, for which `simulate` is too slow." if names else ""
+    return f"The table lacks {names}, in which `simulate` can fail to converge." if names else ""
 
 
 def share_with_interval(errors: pd.DataFrame, limit: float) -> tuple[float, float, float]:
