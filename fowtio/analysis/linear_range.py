@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.alerts import WARNING_EFFECT
 from fowtio.analysis.results import LoadCaseResult, Nonlinearity
 from model.loads.line_tension import shape_effects
+from model.loads.non_gaussian import channel_shape
 from model.loads.resultants import COMPONENTS, HEEL, OFFSET
 from model.loads.taut_lines import stiffness_range, tension_shortfall
 from model.mooring.channels import is_tension, upper_tensions
@@ -90,8 +91,13 @@ def _taut_lines(result: LoadCaseResult) -> Iterator[Nonlinearity]:
 
     tensions = result.statistics.select(upper)
     shortfall = tension_shortfall(mooring, restoring, tensions)
-    # Peaks of the thrust cause a few large offsets, which then dominate the damage.
+    # In operation, a few large offsets can dominate the damage. The linear DEL lacks that if the
+    # line causes most of the skewness, rather than the thrust.
     skewness = tensions.skewness * (result.rotor is not None)
+    if skewness.max() > _SKEWED_TENSION:
+        outputs = result.point.outputs.select(upper)
+        of_line, _ = channel_shape(outputs, result.response, tensions.std**2)
+        skewness = np.where(of_line > skewness / 2, skewness, 0.0)
     softer, stiffer = stiffness_range(mooring, restoring).T
     if shortfall.max() > WARNING_EFFECT:
         cause = f"line {mooring.line_names[shortfall.argmax()]} is pulled taut"

@@ -100,6 +100,19 @@ def test_the_roll_moment_of_the_yaw_bearing_follows_the_torque_near_rated_wind_s
     assert moment.mean - moment.expected_minimum == pytest.approx(9.96e6, rel=0.12)
 
 
+@pytest.mark.extended
+@pytest.mark.parametrize(("floater", "wind", "is_taut"), [("15mw", 7.0, False), ("10mw", 0, True)])
+def test_a_skewed_tension_counts_only_if_the_line_causes_that(floater, wind, is_taut):
+    """Below rated wind speed, the thrust grows with the square of the wind."""
+    model, case = scorecard_case(f"semi_{floater}", "high")
+    if wind:
+        sea = fowtio.SeaState(significant_height=1.5, peak_period=11.5)
+        case = fowtio.LoadCase(name="low", wind_speed=wind, turbulence="B", sea=sea)
+    results = fowtio.analyse(model, [case], model.settings.linear)
+    assert results[0].statistics["T[1]"].skewness > 2 / 3
+    assert ("taut_line" in codes(results, "warning")) == is_taut
+
+
 @pytest.mark.slow
 def test_large_rotations_reverse_the_flapwise_moment_of_the_barges_blade():
     """Three hours of simulate give 17.2 MN m below the mean, and OpenFAST 18.6, each ± 12 %."""
