@@ -44,9 +44,8 @@ def in_python(study: Path) -> float:
     import fowtio
 
     start = time.process_time()
-    loaded = fowtio.load(study)
-    fowtio.analyse(fowtio.build(loaded), loaded.load_cases)
-    return (time.process_time() - start) / len(loaded.load_cases)
+    count = len(fowtio.analyse(fowtio.build(study)))
+    return (time.process_time() - start) / count
 
 
 def whole_command(study: Path, *options: str) -> float:

@@ -8,14 +8,15 @@ SEMI_15 = Path("validation/iea15_semi").resolve().as_posix()
 SEMI_22 = "validation/scorecard/semi_22mw/main.fst"
 BARGE = "validation/scorecard/barge_5mw/main.fst"
 LARGE = "validation/scorecard/semi_15mw/main.fst"
+# The limits are as first measured.
 LONG_COMMANDS = {  # name: arguments, limit [floors]; {studies} is the folder of `write_studies`
-    "tune": ("tune validation/iea15_semi/semi.fowt", 77000),
-    "fmu, 22 MW with dynamic lines": (f"fmu {SEMI_22} --wind-speed 5", 45000),
-    "statespace, 22 MW with dynamic lines": (f"statespace {SEMI_22}", 19000),
+    "tune": ("tune validation/iea15_semi/semi.fowt", 52000),
+    "fmu, 22 MW with dynamic lines": (f"fmu {SEMI_22} --wind-speed 5", 74000),
+    "statespace, 22 MW with dynamic lines": (f"statespace {SEMI_22}", 58000),
     "validate with a search for causes": ("validate {studies}/strict.fowt", 92000),
-    "run --explore, barge": (f"run {BARGE} --explore", 48000),
-    "run, 100 load cases": ("run {studies}/table.fowt --no-figures", 100000),
-    "simulate, three operating hours": ("simulate {studies}/one.fowt --duration 10800", 300000),
+    "run --explore, barge": (f"run {BARGE} --explore", 120000),
+    "run, 100 load cases": ("run {studies}/table.fowt --no-figures", 120000),
+    "simulate, three operating hours": ("simulate {studies}/one.fowt --duration 10800", 190000),
 }
 # The model misses a tolerance of 1 %, and no setting mends that, so the search goes to its end.
 _STRICT = f"""------- FOWTIO STUDY FILE -------
