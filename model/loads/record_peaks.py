@@ -19,11 +19,13 @@ from model import fourier
 from model.compiled import unmanaged
 from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_output_matrix
 from model.loads.extremes import peak_factor, upcrossing_rate
+from model.storage import pieces
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
 from model.turbine.control.response import ROTOR_SIGNALS
 
 _STEPS = 128  # of the slow part in one record
+_SERIES = 2048  # of all channels together, that are evaluated at a time
 _LEVELS = 40  # at which the distribution of the peaks is evaluated
 _MARGINS = np.array([2.0, 6.0])  # σ of the rest, by which they extend beyond the slow maxima
 _NARROWEST = 0.5  # σ of the rest at least, in steps of the levels; they would miss a smaller one
@@ -114,76 +116,92 @@ class SlowChannels:
         found = np.zeros((4, *m0.shape))
         found[:2] = 1.0
         rate = upcrossing_rate(m0, m2)
-        for k in map(tuple, np.argwhere((sampled_variance > 0) & (m0 > 0))):
+        varying = np.argwhere((sampled_variance > 0) & (m0 > 0))
+        for some in pieces(len(varying), max(_SERIES // len(signals.probability), 1)):
+            k = tuple(varying[some].T)
             # In units of σ of the whole channel
             scale = np.sqrt(slow_variance[k] / sampled_variance[k] / m0[k])
-            gains = (scale * self.per_input[k]).astype(np.complex64)
-            slow = fourier.series((gains[:, None] @ records.inputs)[:, 0].T, _STEPS, axis=1)
-            rest = np.sqrt(max(1 - slow_variance[k] / m0[k], 0.0))
-            slow -= np.float32(signals.probability @ slow.mean(axis=1))
+            gains = (scale[:, None, None] * self.per_input[k]).astype(np.complex64)
+            amplitudes = gains.swapaxes(0, 1) @ records.inputs  # (harmonics, channels, records)
+            amplitudes[0] -= (amplitudes[0] @ signals.probability)[:, None]
+            slow = fourier.series(amplitudes.transpose(1, 2, 0), _STEPS, axis=-1)
+            rest = np.sqrt(np.maximum(1 - slow_variance[k] / m0[k], 0.0))
             rice = rest, rate[k] * signals.length, signals.probability, duration / signals.length
-            peaks = np.array([_expected_peak(slow, *rice), _expected_peak(-slow, *rice)])
+            peaks = np.array([_expected_peaks(slow, sign, *rice) for sign in (1.0, -1.0)])
             found[:2, *k] = peaks / peak_factor(rate[k], duration)
             found[2:, *k] = _cumulants(slow, signals.probability)
         return RecordPeaks(*found)
 
 
-def _cumulants(slow: NDArray, probability: NDArray) -> tuple[float, float]:
-    """Return the third and fourth cumulants of records (records, times) without a mean."""
+def _cumulants(slow: NDArray, probability: NDArray) -> tuple[NDArray, NDArray]:
+    """Return the third and fourth cumulants of series (channels, records, times) without means."""
     square = slow * slow
-    sums = square.sum(axis=1), np.vecdot(square, slow), np.vecdot(square, square)
-    second, third, fourth = np.array(sums) @ probability / slow.shape[1]
+    sums = np.vecdot(slow, slow), np.vecdot(square, slow), np.vecdot(square, square)
+    second, third, fourth = np.array(sums) @ probability / slow.shape[-1]
     return third, fourth - 3 * second**2
 
 
-def _expected_peak(
-    slow: NDArray, rest: float, crossings: float, probability: NDArray, count: float
-) -> float:
-    """Return the expected maximum of a channel with a mean of 0 and a σ of 1.
+def _expected_peaks(
+    slow: NDArray,
+    sign: float,
+    rest: NDArray,
+    crossings: NDArray,
+    probability: NDArray,
+    count: float,
+) -> NDArray:
+    """Return the expected maximum deviations (channels,) of channels with mean 0 and σ 1.
 
     Parameters
     ----------
-    slow : (records, times) array
-        Its slow part.
-    rest : float
-        σ of its Gaussian rest.
-    crossings : float
-        Upcrossings of the mean in one record, if it were Gaussian.
+    slow : (channels, records, times) array
+        Their slow parts.
+    sign : float
+        1 for the peaks above the mean, and -1 for those below it.
+    rest : (channels,) array
+        σ of their Gaussian rests.
+    crossings : (channels,) array
+        Upcrossings of the mean in one record, if they were Gaussian.
     probability : (records,) array
         Of each record.
     count : float
         Records in the duration of the extremes.
     """
-    highest = slow.max(axis=1)
-    below, above = _MARGINS * max(rest, 0.01)
-    levels = np.linspace(highest.min() - below, highest.max() + above, _LEVELS, dtype=np.float32)
-    step = float(levels[1] - levels[0])
-    time_at_level = np.zeros((len(slow), _LEVELS), np.float32)
-    _count_levels(np.ascontiguousarray(slow), float(levels[0]), step, time_at_level)
+    highest = slow.max(axis=-1) if sign > 0 else -slow.min(axis=-1)
+    below, above = np.outer(_MARGINS, np.maximum(rest, 0.01))
+    first_level, last_level = highest.min(axis=1) - below, highest.max(axis=1) + above
+    step = (last_level - first_level) / (_LEVELS - 1)
+    time_at_level = np.zeros((*highest.shape, _LEVELS), np.float32)
+    _count_levels(np.ascontiguousarray(slow), sign * first_level, sign * step, time_at_level)
 
     # Where the slow part is s, the level x is crossed at the rate ν exp(-(x - s)² / 2σ²) / σ, with
     # the σ of the rest. Sharing a sample between two levels has spread it by step² / 6 already.
-    std = max(rest**2 - step**2 / 6, (_NARROWEST * step) ** 2) ** 0.5
-    exponent = np.minimum(((levels[:, None] - levels) / std) ** 2 / 2, 40.0)
-    per_time = (crossings / std * np.exp(-exponent)).astype(np.float32)
-    not_crossed = np.exp(-np.minimum(time_at_level @ per_time, 40.0))  # (records, levels)
+    std = np.sqrt(np.maximum(rest**2 - step**2 / 6, (_NARROWEST * step) ** 2))
+    number = np.arange(_LEVELS, dtype=np.float32)
+    exponent = np.multiply.outer((step / std) ** 2 / 2, (number[:, None] - number) ** 2)
+    per_time = (crossings / std)[:, None, None] * np.exp(-np.minimum(exponent, 40.0))
+    crossed = time_at_level @ per_time.astype(np.float32)  # (channels, records, levels)
+    not_crossed = np.exp(-np.minimum(crossed, 40.0))
     # A level that the slow part itself passes is exceeded for certain.
-    not_crossed *= np.clip((levels - highest[:, None]) / step + 0.5, 0.0, 1.0)
+    passed = ((highest.T - first_level) / step - 0.5).T.astype(np.float32)
+    not_crossed *= np.clip(number - passed[..., None], 0.0, 1.0)
 
     # The largest value of n records has the distribution Fⁿ.
-    distribution = probability @ not_crossed
-    return float(levels[-1] - np.trapezoid((distribution / distribution[-1]) ** count, dx=step))
+    distribution = (probability.astype(np.float32) @ not_crossed).astype(float)
+    return last_level - step * np.trapezoid((distribution / distribution[:, -1:]) ** count)
 
 
 @unmanaged
-def _count_levels(series: NDArray, lowest: float, step: float, time_at_level: NDArray) -> None:
-    """Add the share of time (records, levels) that series spend at even levels from the lowest."""
-    records, times = series.shape
-    per_step, share = 1 / step, 1 / times
-    for record in range(records):
-        for value in series[record]:
-            position = (value - lowest) * per_step
-            if position >= 0:
-                below = min(int(position), time_at_level.shape[1] - 2)
-                time_at_level[record, below] += (below + 1 - position) * share
-                time_at_level[record, below + 1] += (position - below) * share
+def _count_levels(series: NDArray, first: NDArray, step: NDArray, time_at_level: NDArray) -> None:
+    """Add the share of time (channels, records, levels) that series spend at even levels."""
+    channels, records, times = series.shape
+    share, last = 1 / times, time_at_level.shape[2] - 2
+    for channel in range(channels):
+        origin, per_step = first[channel], 1 / step[channel]
+        for record in range(records):
+            counts = time_at_level[channel, record]
+            for value in series[channel, record]:
+                position = (value - origin) * per_step
+                if position >= 0:
+                    below = min(int(position), last)
+                    counts[below] += (below + 1 - position) * share
+                    counts[below + 1] += (position - below) * share
