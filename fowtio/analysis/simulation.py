@@ -136,7 +136,7 @@ def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
     duration = given.count * given.step
     harmonics = duration * _nyquist_frequency(result, given) / (2 * np.pi)
     field = field_bytes(result.point.system.linear_turbine, duration)
-    receptance = harmonics * len(_unknowns(result)) ** 2 * np.complex128().itemsize
+    receptance = harmonics * len(_unknowns(result)) ** 2 * np.complex64().itemsize
     wind_steps = duration / (WIND_STEP * result.model.time_scale) if field else 0.0
     to_solve = harmonics * _BYTES_PER_HARMONIC + wind_steps * _BYTES_PER_WIND_STEP
     to_write = float(given.count) * len(result.point.outputs.names) * _BYTES_PER_VALUE

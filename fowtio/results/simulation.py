@@ -34,6 +34,7 @@ from model.timeseries.sampling import std_scatter
 DURATION = 3600.0  # s
 _SAMPLES_PER_PEAK = 12  # sampling then reduces the load ranges by (π / 12)² / 6 = 1.1 %
 _FEWEST_SAMPLES = 10
+_DIGITS = 9  # in the CSV file; more would be rounding noise, and take thrice as long to write
 _SAME_WIND = 0.02  # relative difference between the mean wind speeds of field and load case
 _SCATTER_CHANNELS = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed")
 _NOISE = 1e-6  # in SI units; a smaller standard deviation is due to rounding
@@ -245,7 +246,7 @@ def write_simulation_of(
     # The files of given waves have another name, because the waves may be those of a simulation.
     stem = f"{'replay' if given.get('waves') else 'history'}_{safe_name(name)}_seed{seed}"
     with atomic_folder(folder) as temporary:
-        table = write_series_csv(series, temporary / f"{stem}.csv")
+        table = write_series_csv(series, temporary / f"{stem}.csv", _DIGITS)
         binary = write_outb(series, temporary / f"{stem}.outb")
     files = [folder / table.name, folder / binary.name]
 

@@ -208,19 +208,34 @@ def solve_periodic(
     receptance, excitation = _linear_system(batch.take(terms, 0), record)
     residuals: dict[NonlinearForce, NDArray] = {}
 
-    def residual_loads(x: NDArray, *, weak: bool) -> NDArray:
-        """Sum the weak or the other residuals at the motion x, and keep them for the channels."""
+    weak = [part for part in nonlinear if part.weak and not (is_decay and part.damps)]
+    repeated = [part for part in weak if part.repeated]
+    strong = [part for part in nonlinear if part not in weak]
+    evaluated_at: dict[NonlinearForce, NDArray] = {}  # the motion of each residual
+
+    def residual_loads(
+        x: NDArray, parts: Sequence[NonlinearForce], kept: Sequence[NonlinearForce] = ()
+    ) -> NDArray:
+        """Sum some residuals, of which all but those `kept` are evaluated at the motion x."""
         total = np.zeros_like(x)
-        for part, force_dofs in nonlinear.items():
-            is_weak = part.weak and not (is_decay and part.damps)
-            if is_weak == weak:
+        for part in parts:
+            force_dofs = nonlinear[part]
+            if part not in kept:
                 residuals[part] = _residual(part, reindex(x, dofs, force_dofs))
-                total += reindex(residuals[part][:, : len(force_dofs)], force_dofs, dofs)
+                evaluated_at[part] = x
+            total += reindex(residuals[part][:, : len(force_dofs)], force_dofs, dofs)
         return total
 
+    def is_current(part: NonlinearForce, x: NDArray) -> bool:
+        """Return whether the last value of a weak residual will do for the motion x too."""
+        if part.repeated or part not in evaluated_at:
+            return False
+        changes, _ = _relative_errors(x, evaluated_at[part], dofs, negligible=1.0)
+        return reindex(changes, dofs, nonlinear[part]).max() < rough
+
     def response(force: NDArray) -> NDArray:
-        bands = pieces(len(force), _PIECE)
-        return np.concatenate([receptance[band] @ force[band, :, None] for band in bands])[..., 0]
+        single, bands = force.astype(np.complex64), pieces(len(force), _PIECE)
+        return np.concatenate([np.matvec(receptance[b], single[b]) for b in bands], dtype=complex)
 
     with_start = (lambda x: x) if start is None else _pull_to_start(start, receptance, record)
     held = response(excitation)  # the part of the motion that is constant during a pass
@@ -228,13 +243,17 @@ def solve_periodic(
     rough, fine = TOLERANCES[0], looseness * TOLERANCES[1]
 
     def update(x: NDArray) -> NDArray:
-        return with_start(held + response(residual_loads(x, weak=False)))
+        return with_start(held + response(residual_loads(x, strong)))
 
     def next_pass(x: NDArray, tolerance: float | None = None) -> NDArray:
         """Return the motion in which the weak residuals are those of the motion x."""
         nonlocal motion, held
         held_before = held
-        held = response(excitation + residual_loads(x, weak=True))
+        if tolerance is None:
+            loads = residual_loads(x, weak, kept=[part for part in weak if is_current(part, x)])
+        else:  # the others can wait for any further passes
+            loads = residual_loads(x, repeated or weak)
+        held = response(excitation + loads)
         guess = with_start(motion + held - held_before)
         if tolerance is None:  # the next pass would undo a greater accuracy
             change = _relative_errors(guess, motion, dofs)[0].max()
@@ -247,10 +266,9 @@ def solve_periodic(
         report(f"outer {text}")
 
     # Each pass updates `motion`, so the return values are not needed here.
-    has_further_passes = any(part.repeated for part in nonlinear)
     next_pass(motion, rough)
-    next_pass(motion, rough if has_further_passes else fine)
-    if has_further_passes:
+    next_pass(motion, rough if repeated else fine)
+    if repeated:
         method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING, record.allocate)
         limit = MAX_PASSES
         stalling = next((part for part in nonlinear if part.instants), None)
@@ -327,7 +345,7 @@ def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[LargeArr
     assert terms.dynamic_stiffness is not None  # every floater radiates waves
     assert terms.excitation is not None
     assert terms.stiffness is not None
-    receptance = record.allocate((len(record.omega), *terms.stiffness.shape), complex)
+    receptance = record.allocate((len(record.omega), *terms.stiffness.shape), np.complex64)
     for band in record.bands():
         dynamic = record.at_harmonics(terms.dynamic_stiffness, band)
         impedance = replace(terms, dynamic_stiffness=dynamic).impedance(record.omega[band])
@@ -452,14 +470,24 @@ def _fixed_point(
     )
 
 
-def _relative_errors(proposed: NDArray, motion: NDArray, dofs: Dofs) -> tuple[NDArray, NDArray]:
-    """Return the differences (dofs,) of two motions over the sizes of the first, and the sizes."""
+def _relative_errors(
+    proposed: NDArray, motion: NDArray, dofs: Dofs, negligible: float = _NEGLIGIBLE
+) -> tuple[NDArray, NDArray]:
+    """Return the differences (dofs,) of two motions over the sizes of the first, and the sizes.
+
+    No size is below the share `negligible` of the largest motion of the same unit.
+    """
     units = [dof_unit(dof) for dof in dofs]
-    size = np.linalg.norm(proposed, axis=0)
-    # A DOF that hardly moves is measured against the largest motion of the same unit.
+    size = _norms(proposed)
     largest = (np.equal.outer(units, units) * size).max(axis=1)
-    size = np.maximum(size, _NEGLIGIBLE * largest + 1e-12)
-    return np.linalg.norm(proposed - motion, axis=0) / size, size
+    size = np.maximum(size, negligible * largest + 1e-12)
+    return _norms(proposed - motion) / size, size
+
+
+def _norms(motion: NDArray) -> NDArray:
+    """Return the norms (dofs,) of amplitudes (harmonics, dofs), without a temporary array."""
+    squares = (np.einsum("hd,hd->d", part, part) for part in (motion.real, motion.imag))
+    return np.sqrt(sum(squares))
 
 
 class _AndersonSteps(_Steps):

@@ -27,8 +27,10 @@ from model.trilinear import trilinear
 
 _RATES_PER_OCTAVE = 5  # at which the coherence is factorised; the nearest errs by at most 7 %
 _INCOHERENT = 7.0  # exponent at which the coherence of neighbours is below 0.001
+_COHERENT = 0.003  # below this exponent, the matrix is too nearly singular for single precision
 _PIECE = 500  # time steps or harmonics; 7 MB on the default grid
-_KEPT_PIECES = 14  # more than the threads use at a time, and all of ten minutes
+_VECTOR = np.dtype((np.void, 12))  # three single-precision numbers, which are moved as one
+_KEPT_PIECES = 18  # more than the threads use at a time, and all of ten minutes
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -73,26 +75,31 @@ class FrozenTurbulence(ABC):
         field_time -= self.duration * np.floor(field_time / self.duration)
         # Convert the three coordinates to fractional indices on the uniform axes of the field.
         axes = (field_time, self.time), (z, self.z), (y, self.y)
-        step, row, column = [(value - axis[0]) / (axis[1] - axis[0]) for value, axis in axes]
+        step, row, column = [
+            (value.ravel() - axis[0]) / (axis[1] - axis[0]) for value, axis in axes
+        ]
 
         # `fmin` also gives a piece to the NaN of a motion that has diverged.
         piece_of_point = np.fmin(step, len(self.time) - 1).astype(int) // _PIECE
-        wind = np.empty(position.shape, np.float32)
-        for piece in np.flatnonzero(np.bincount(piece_of_point.ravel())).tolist():
-            inside = piece_of_point == piece
-            indices = step[inside] - piece * _PIECE, row[inside], column[inside]
-            wind[inside] = trilinear(self._piece(piece), *indices)
-        return wind
+        wind = np.empty(step.size, _VECTOR)
+        for piece in np.flatnonzero(np.bincount(piece_of_point)).tolist():
+            inside = np.flatnonzero(piece_of_point == piece)
+            indices = row.take(inside), step.take(inside) - piece * _PIECE, column.take(inside)
+            wind[inside] = trilinear(self._piece(piece), *indices).view(_VECTOR)[:, 0]
+        return wind.view(np.float32).reshape(position.shape)
 
     def _piece(self, number: int) -> NDArray:
-        """Return `varying` in one piece and at the next step, which after the last is the first."""
+        """Return `varying` in one piece and at the next step, which after the last is the first.
+
+        Its axes are (heights, steps, sides, 3), so that successive steps are close in the memory.
+        """
         recent = self._recent_pieces
         if (piece := recent.get(number)) is None:
             end = (number + 1) * _PIECE
             piece = self.varying(slice(number * _PIECE, end + 1))
             if end >= len(self.time):
                 piece = np.concatenate([piece, self.varying(slice(1))])
-            recent[number] = piece
+            recent[number] = piece = np.ascontiguousarray(piece.swapaxes(0, 1))
             for old in list(recent)[:-_KEPT_PIECES]:
                 recent.pop(old, None)  # another thread may have removed it
         return piece
@@ -164,7 +171,7 @@ class RandomField(FrozenTurbulence):
         count = len(self.time)
         first, end, _ = steps.indices(count)
         offsets = range(0, len(self.z) * count, count)
-        return np.stack([self.by_height[k + first : k + end] for k in offsets], axis=1)
+        return np.stack([self.by_height[k + first : k + end] for k in offsets]).swapaxes(0, 1)
 
 
 def random_field(
@@ -218,7 +225,7 @@ def _random_harmonics(
     spectra = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
     amplitude = np.sqrt(2 * d_omega * spectra.T, dtype=np.float32)[:, None, :, None]  # √(2 S Δω)
 
-    distance = scipy.spatial.distance.cdist(grid.nodes, grid.nodes)
+    distance = scipy.spatial.distance.cdist(grid.nodes, grid.nodes).astype(np.float32)
     if wind.averaging != "rotor":
         distance[:] = 0.0  # all nodes have the same wind
 
@@ -227,15 +234,21 @@ def _random_harmonics(
     rate_levels = np.round(_RATES_PER_OCTAVE * np.log2(coherence_rate(wind, omega)))
     changes = (np.flatnonzero(np.diff(rate_levels)) + 1).tolist()
     for first, end in pairwise([0, *changes, len(omega)]):
-        factor = _coherence_factor(2 ** (rate_levels[first] / _RATES_PER_OCTAVE) * distance)
+        factor = _coherence_factor(float(2 ** (rate_levels[first] / _RATES_PER_OCTAVE)) * distance)
         for band in pieces(end, _PIECE, first):
             shape = (band.stop - band.start, 3, grid.size)
             phase = 2 * np.pi * rng.random(shape, dtype=np.float32)
-            parts = np.stack([np.cos(phase), np.sin(phase)], axis=1)
+            parts = np.empty((len(phase), 2, *shape[1:]), np.float32)
+            np.cos(phase, out=parts[:, 0])
+            np.sin(phase, out=parts[:, 1])
             if factor is not None:
                 columns = parts.reshape(-1, grid.size).T
-                parts = scipy.linalg.blas.strmm(1.0, factor, columns, lower=True).T
-            yield band, amplitude[band] * parts.reshape(-1, 2, 3, grid.size)
+                parts = scipy.linalg.blas.strmm(
+                    1.0, factor, columns, lower=True, overwrite_b=True
+                ).T
+            parts = parts.reshape(-1, 2, 3, grid.size)
+            parts *= amplitude[band]
+            yield band, parts
 
 
 def _coherence_factor(decay: NDArray) -> NDArray | None:
@@ -243,6 +256,9 @@ def _coherence_factor(decay: NDArray) -> NDArray | None:
     if decay[0, 1:].min() > _INCOHERENT:
         return None
     # Arithmetic with tiny numbers is slow, so they are avoided in the coherence and in its factor.
-    coherence = np.exp(-decay, out=np.zeros_like(decay), where=decay < 3 * _INCOHERENT)
-    factor = np.linalg.cholesky(coherence + 1e-9 * np.eye(len(decay)))
-    return np.where(np.abs(factor) < 1e-6, 0.0, factor).astype(np.float32, order="F")
+    coherence = np.exp(-np.minimum(decay, 3 * _INCOHERENT))
+    if decay[0, 1:].min() < _COHERENT:
+        coherence = np.exp(-decay, dtype=float) + 1e-9 * np.eye(len(decay))
+    factor = scipy.linalg.cholesky(coherence.T, lower=True, overwrite_a=True, check_finite=False)
+    factor *= np.abs(factor) > 1e-6
+    return factor.astype(np.float32, copy=False)

@@ -253,19 +253,24 @@ class _LegsInRecord:
         ½ ρ Cd A (c u - |u - U| (u - U)). It is evaluated in time and transformed back.
         """
         record, legs = self.record, self.legs
-        rates = 1j * self.omega[:, None] * amplitudes
+        # Single precision is twice as fast, and far below the tolerance of the iteration.
+        node_motion, virtual, flow, drag, coefficients = (
+            array.astype(np.float32)
+            for array in (self.node_motion, self.virtual, legs.flow, legs.drag, self.coefficients)
+        )
+        rates = (1j * self.omega[:, None] * amplitudes).astype(np.complex64)
         rates = np.pad(rates, [(0, 0), (1, 0), (0, 0)])  # the band omits the mean
-        velocity = record.series(rates.swapaxes(0, 1), _STEP).swapaxes(0, 1) @ self.node_motion.mT
+        velocity = record.series(rates.swapaxes(0, 1), _STEP).swapaxes(0, 1) @ node_motion.mT
         velocity = velocity.reshape(*velocity.shape[:2], 3, -1)  # (legs, times, 3, nodes)
-        relative = velocity - legs.flow[:, None]
+        relative = velocity - flow[:, None]
 
         # The two directions across a line share their speed; the third is along it.
         speed = np.abs(relative)
         speed[:, :, :2] = np.sqrt((relative[:, :, :2] ** 2).sum(axis=2, keepdims=True))
-        force = legs.drag[:, None] * (self.coefficients[:, None] * velocity - speed * relative)
+        force = drag[:, None] * (coefficients[:, None] * velocity - speed * relative)
 
         # Virtual work turns the nodal forces into loads on the modes and on the ends of each leg.
-        loads = force.reshape(*force.shape[:2], -1) @ self.virtual
+        loads = force.reshape(*force.shape[:2], -1) @ virtual
         return record.amplitudes(loads.swapaxes(0, 1))[self.band].swapaxes(0, 1)
 
     def end_loads(self, motion: NDArray) -> NDArray:

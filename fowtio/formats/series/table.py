@@ -141,8 +141,8 @@ def _recognises(path: Path, head: bytes) -> bool:
     return not is_date and bool(np.ptp(time) < _METOCEAN_STEP)
 
 
-def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
-    """Write a time series as CSV, numbers in full."""
+def write_series_csv(series: TimeSeries, path: str | Path, digits: int | None = None) -> Path:
+    """Write a time series as CSV, numbers in full or with some significant digits."""
     titles = zip(("Time", *series.names), ("s", *series.units), strict=True)
     table = np.column_stack([series.time, series.data])
     with atomic_file(path) as temporary, temporary.open("w", encoding="utf-8", newline="") as file:
@@ -150,8 +150,9 @@ def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
             as_cell(f"{name} ({unit})") for name, unit in titles
         )
         # Python formats numbers twice as fast as pandas does. A missing value is left empty.
+        template = ",".join(["%r" if digits is None else f"%.{digits}g"] * table.shape[1]) + "\n"
         for row in table:
-            file.write(",".join(map(repr, row.tolist())).replace("nan", "") + "\n")
+            file.write((template % tuple(row.tolist())).replace("nan", ""))
     return Path(path)
 
 

@@ -11,8 +11,11 @@ Theory: docs/theory/turbine.md#blade-loads-in-time
 
 from __future__ import annotations
 
+from functools import cache
+
 import numpy as np
 import scipy
+from numpy.lib.stride_tricks import sliding_window_view
 from numpy.typing import NDArray
 
 from model.compiled import compiled
@@ -30,6 +33,7 @@ from model.turbine.aero.unsteady import (
 # Of the filters of attached flow in one step. Without them, the trapezoidal rule would shift the
 # frequency of the second tower modes so much that their response is a tenth too low.
 _SUBSTEPS = 3
+_REACH = 10  # instants on each side, from which a substep is interpolated
 
 
 def unsteady_coefficients(
@@ -79,7 +83,7 @@ def _hgm(
     static = StaticRelations(blade, unsteady, unsteady.slope[:, None])
     effective = pressure_angle = attack
     if unsteady.model != OYE:
-        effective = _behind_shed_wake(unsteady, *_in_substeps(attack, travel))[::_SUBSTEPS]
+        effective = _behind_shed_wake(unsteady, *_in_substeps(attack, travel))
         pressure_angle = _lagged(effective.copy(), travel / unsteady.pressure_lag)
     steady_point, _ = static.separation(pressure_angle.T)  # that of the chordwise force is unused
     point = _lagged(steady_point.T, travel / unsteady.separation_lag)
@@ -108,7 +112,7 @@ def _beddoes_leishman(
     filtered = _lagged(refined, substep * cutoff)
     effective = _behind_shed_wake(unsteady, filtered, substep * (beta**2).repeat(_SUBSTEPS, axis=0))
     rate = _lagged(2 * cutoff * (refined - filtered), substep * cutoff)  # q = (dα/dt) c / U
-    filtered, effective, rate = (fine[::_SUBSTEPS].copy() for fine in (filtered, effective, rate))
+    filtered, rate = filtered[::_SUBSTEPS], rate[::_SUBSTEPS].copy()
 
     # The non-circulatory normal force of plunge and pitch
     plunge, pitch = unsteady.impulsive_times(mach)
@@ -123,22 +127,37 @@ def _beddoes_leishman(
     points = _separation_points(steady_points, travel / unsteady.separation_lag, rising)
     lift, drag = static.coefficients(attack.T, effective.T, points.mT).mT
     if unsteady.model == GONZALEZ:
-        added_normal += (slope / 2 - 1) * rate + _behind_shed_wake(unsteady, rate, travel * beta**2)
+        added_normal += (slope / 2 - 1) * rate
+        added_normal += _behind_shed_wake(unsteady, rate, travel * beta**2, stride=1)
     return np.stack([lift + added_normal * np.cos(attack), drag + added_normal * np.sin(attack)])
 
 
 def _in_substeps(attack: NDArray, travel: NDArray) -> tuple[NDArray, NDArray]:
     """Resample angle and travel to the substeps. Ten instants at each end are inaccurate."""
-    refined = scipy.signal.resample_poly(attack - attack[0], _SUBSTEPS, 1, padtype="edge")
-    refined = np.ascontiguousarray(refined + attack[0])
-    return refined, (travel / _SUBSTEPS).repeat(_SUBSTEPS, axis=0)
+    padded = np.pad(attack - attack[0], ((_REACH, _REACH), (0, 0)), "edge")
+    neighbours = sliding_window_view(padded, 2 * _REACH + 1, axis=0).mT
+    refined = (_substep_weights().astype(attack.dtype) @ neighbours).reshape(-1, attack.shape[1])
+    return refined + attack[0], (travel / _SUBSTEPS).repeat(_SUBSTEPS, axis=0)
 
 
-def _behind_shed_wake(unsteady: UnsteadyAerofoils, angle: NDArray, travel: NDArray) -> NDArray:
-    """Return angles (instants, sections) less the downwash of the shed wake."""
-    effective = angle.copy()
+@cache
+def _substep_weights() -> NDArray:
+    """Return the weights (substeps, neighbours) with which SciPy interpolates after an instant.
+
+    A product of matrices applies them ten times faster than its polyphase filter.
+    """
+    impulse_responses = scipy.signal.resample_poly(np.eye(2 * _REACH + 1), _SUBSTEPS, 1)
+    return impulse_responses[_REACH * _SUBSTEPS : (_REACH + 1) * _SUBSTEPS]
+
+
+def _behind_shed_wake(
+    unsteady: UnsteadyAerofoils, angle: NDArray, travel: NDArray, stride: int = _SUBSTEPS
+) -> NDArray:
+    """Return every `stride`th of angles (instants, sections) less the shed wake's downwash."""
+    kept = slice(None, None, stride)
+    effective = angle[kept].copy()
     for gain, rate in zip(unsteady.wake_gains.T, unsteady.wake_rates.T, strict=True):
-        effective -= gain * (angle - _lagged(angle, travel * rate))
+        effective -= gain * (angle[kept] - _lagged(angle, travel * rate)[kept])
     return effective
 
 

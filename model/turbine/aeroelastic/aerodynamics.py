@@ -86,8 +86,6 @@ class BladeElementsInPose:
     ----------
     axes : (poses, azimuths, elements, 2, 3) array
         Unit vectors of the axial flow, normal to the bent blade, and of the tangential flow.
-    attitude : (poses, azimuths, elements) array
-        Angle from the plane of rotation to the chord [rad].
     """
 
     def __init__(self, state: MeanState, air: Airflow, pose: Pose) -> None:
@@ -113,8 +111,14 @@ class BladeElementsInPose:
             chord,
         )
         self.axes = axes.reshape(*batch, count, 2, 3)
-        self.attitude = np.arctan2(chord[1], chord[0]).reshape(*batch, count) + blade.twist
+        self._chord = chord.reshape(2, *batch, count)
         self.shaft = pose.shaft[:, None, None, :, 0]  # unit vector (poses, 1, 1, 3) along the shaft
+
+    @cached_property
+    def attitude(self) -> NDArray:
+        """The angles (poses, azimuths, elements) from the plane of rotation to the chord [rad]."""
+        cos, sin = self._chord
+        return np.arctan2(sin, cos) + self.air.aerodynamics.blade.twist
 
     @cached_property
     def relative(self) -> NDArray:
@@ -149,14 +153,16 @@ class BladeElementsInPose:
 
         χ is the angle of the wake to the shaft, and ψ the azimuth from the disk's downwind edge.
         """
-        disk_wind = relative.mean(axis=(1, 2), keepdims=True)
+        at_points = relative.reshape(len(relative), 1, -1, 3)
+        disk_wind = np.full((1, at_points.shape[2]), 1 / at_points.shape[2]) @ at_points  # the mean
         axial = (disk_wind * self.shaft).sum(axis=-1)
         in_plane_wind = disk_wind - axial[..., None] * self.shaft
         in_plane = np.maximum(np.linalg.norm(in_plane_wind, axis=-1), 1e-6)
         wake_angle = np.minimum(wake.angle_ratio * np.arctan2(in_plane, axial), np.pi / 2)
         # The distance from the apex in the direction of the in-plane wind is r cos ψ.
-        arm = self.points.position - self.pose.apex[:, None, None]
-        downwind = (arm @ in_plane_wind.mT)[..., 0] / in_plane
+        direction = (in_plane_wind / in_plane[..., None]).mT
+        apex = self.pose.apex[:, None, None]
+        downwind = (self.points.position @ direction - apex @ direction)[..., 0]
         return wake.gain * np.tan(wake_angle / 2) * downwind
 
     def loads(self, force: NDArray) -> NDArray:

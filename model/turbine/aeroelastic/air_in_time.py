@@ -26,7 +26,7 @@ from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.structure.kinematics import BladePoints, Pose
 
 _INSTANT = 1e-5  # s, over which the velocity of a point is a difference
-_BLOCK = 500  # instants whose arrays fit into the cache of the processor
+_BLOCK = 1500  # instants; with fewer, calling NumPy takes much of the time
 _WAKE_BLOCK = 4000  # instants or harmonics of the induced velocity that are computed at a time
 # Evaluations of an operating rotor that sample the wind where its parts are. The iteration then
 # still moves them by a few hundredths of their σ, which hardly changes the wind that they meet.

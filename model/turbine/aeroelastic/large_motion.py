@@ -31,7 +31,7 @@ from model.turbine.structure.kinematics import (
 from model.turbine.structure.loads import MeanState
 
 _STEP = 0.5  # s at full scale; faster motions are small
-_BLOCK = 500  # instants whose poses are evaluated at a time
+_BLOCK = 1500  # instants whose poses are evaluated at a time
 _COLUMNS = 48  # time series that are differentiated at a time
 
 

@@ -67,7 +67,9 @@ YAW_BEARING = range(_TOWER_BASE + 6, _TOWER_BASE + 12)
 """The rows of the six loads of the yaw bearing."""
 _UP = np.array([0.0, 0.0, 1.0])
 _X, _Y, _Z = range(3)
-_ALONG_X, _ABOUT_X, _ABOUT_Z = 0, 3, 5  # among the six `_twists` of a set of axes
+# The rotation by ψ about x is the sum of these matrices times 1, cos ψ and sin ψ.
+_ABOUT_SHAFT = np.array([np.diag([1.0, 0.0, 0.0]), np.diag([0.0, 1.0, 1.0]), skew([1.0, 0.0, 0.0])])
+_ALONG_X, _ABOUT_X = 0, 3  # among the six `_twists` of a set of axes
 
 
 def section_names(heights: Sequence[float]) -> tuple[str, ...]:
@@ -301,18 +303,22 @@ class Pose:
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
         top_axes = self.platform @ rotation(self._section_slopes[:, 1])
         self.nacelle = top_axes @ about_axis(yaw, _Z)
-        self.shaft = self.nacelle @ about_axis(-rotor.tilt, _Y)
+        self.shaft = np.tensordot(self.nacelle, about_axis(-rotor.tilt, _Y), 1)
         self.apex = self.on_nacelle(rotor.apex)
         self.hub = self.apex + rotor.hub_offset * self.shaft[..., 0]
 
         # The blade turns with the generator and the torsion of the drivetrain.
         self.azimuth = kinematics.azimuth + coordinates[:, [GENERATOR, DRIVETRAIN]].sum(1)[:, None]
-        self.coned = self.shaft[:, None] @ about_axis(self.azimuth, _X) @ about_axis(rotor.cone, _Y)
-        self.pitched = self.coned @ about_axis(-coordinates[:, PITCH, None], _Z)
         # The weights 1, cos ψ and sin ψ (poses, azimuths, 3) of the multi-blade coordinates (MBC).
         self.mbc = np.stack(
             [np.ones_like(self.azimuth), np.cos(self.azimuth), np.sin(self.azimuth)], axis=-1
         )
+        # The rotation about the shaft is linear in them. Few large products are faster than many.
+        per_weight = _ABOUT_SHAFT @ about_axis(rotor.cone, _Y)  # (3 weights, 3, 3)
+        in_shaft = np.tensordot(self.shaft, per_weight, (2, 1)).swapaxes(1, 2).reshape(-1, 3, 9)
+        coned = (self.mbc @ in_shaft).reshape(len(coordinates), -1, 3)
+        self.coned = coned.reshape(*self.azimuth.shape, 3, 3)
+        self.pitched = (coned @ about_axis(-coordinates[:, PITCH], _Z)).reshape(self.coned.shape)
         # Each of the three blade modes deflects by collective + cosine cos ψ + sine sin ψ.
         by_mode = coordinates[:, BLADES].reshape(-1, 3, 3)  # (poses, modes, MBC)
         self.deflection = self.mbc @ by_mode.swapaxes(1, 2)  # (poses, azimuths, modes)
@@ -378,10 +384,11 @@ class Pose:
         top = self.tower.shape[1] + 1  # among the `tower_points`, it follows the nodes and the base
         _, _, slope, _ = self.kinematics.tower_points
         angular = (self.platform @ slope[top]).mT
-        linear = (self.platform @ self._bending(top)).mT + np.cross(self.top[:, None], angular)
+        linear = (self.platform @ self._bending(top)).mT + angular @ skew(-self.top)
         twists[:, TOWER] = np.concatenate([linear, angular], axis=2)
 
-        twists[:, YAW] = _twists(self.nacelle, self.top)[:, _ABOUT_Z]
+        yaw_axis = self.nacelle[..., _Z]
+        twists[:, YAW] = np.hstack([np.cross(self.top, yaw_axis), yaw_axis])
         return twists
 
     @cached_property
@@ -592,7 +599,7 @@ def _twists(axes: NDArray, centre: NDArray) -> NDArray:
     along = axes.mT
     twists = np.zeros((*along.shape[:-2], 6, 6))
     twists[..., :3, :3] = twists[..., 3:, 3:] = along
-    twists[..., 3:, :3] = np.cross(centre[..., None, :], along)
+    twists[..., 3:, :3] = along @ skew(-centre)  # centre × axis
     return twists
 
 
