@@ -20,7 +20,7 @@ from model.frequencies import Peak, integration_weights
 from model.hydro.qtf import QTF
 from model.loads.channels import ROTOR_CHANNELS, ChannelResponse, channel_response, spectra_by_cause
 from model.loads.line_tension import CableLoads, cable_loads, tension_along
-from model.loads.statistics import Statistics, channel_spectra, stack
+from model.loads.statistics import ChannelSpectra, Statistics, channel_spectra, stack
 from model.mooring.system import MooringState, mooring_state
 from model.names import suggestion
 from model.reuse import cached_property
@@ -97,7 +97,7 @@ class LoadCaseResult:
         None if all statistics are linear. Transfer functions and spectra always are.
     known_nonlinearities : tuple of Nonlinearity, or None
         The effects that the statistics still lack, if the analysis has looked for them.
-    known_spectra : (c, n) array or None
+    known_spectra : ChannelSpectra or None
         The `fixed_frame_spectra`, if the analysis has computed them.
     known_alerts : tuple of Alert, or None
         What the checks found in a result whose equations are released.
@@ -115,7 +115,7 @@ class LoadCaseResult:
     rotor: RotorSimulation | None = None
     correction: Correction | None = None
     known_nonlinearities: tuple[Nonlinearity, ...] | None = None
-    known_spectra: np.ndarray | None = None
+    known_spectra: ChannelSpectra | None = None
     known_alerts: tuple[Alert, ...] | None = None
 
     __repr__ = brief_repr
@@ -142,7 +142,7 @@ class LoadCaseResult:
         return np.add(*self.spectra_by_cause)
 
     @property
-    def fixed_frame_spectra(self) -> np.ndarray:
+    def fixed_frame_spectra(self) -> ChannelSpectra:
         """The PSDs (c, n) without the periodic loads and the cyclic loads of a single blade."""
         known = self.known_spectra
         return channel_spectra(self.point.outputs, self.response) if known is None else known

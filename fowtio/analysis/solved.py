@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from model.dynamics.settings import Settings
 from model.frequencies import Peak, integration_weights
 from model.loads.resultants import with_projections
-from model.loads.statistics import Statistics, channel_spectra, statistics
+from model.loads.statistics import ChannelSpectra, Statistics, channel_spectra, statistics
 from model.reuse import cached_property
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
@@ -27,7 +27,7 @@ class SolvedBatch:
     response: Response
 
     @cached_property
-    def spectra(self) -> np.ndarray:
+    def spectra(self) -> ChannelSpectra:
         """The PSDs (cases, channels, frequencies), followed by those of the projections.
 
         The projections give resultants, such as the bending moment in its worst direction.
@@ -35,20 +35,20 @@ class SolvedBatch:
         return channel_spectra(with_projections(self.batch.point.outputs), self.response)
 
     @property
-    def _of_channels(self) -> np.ndarray:
-        return self.spectra[:, : len(self.batch.point.outputs.names)]
+    def _of_channels(self) -> ChannelSpectra:
+        return self.spectra.take(np.s_[:, : len(self.batch.point.outputs.names)])
 
     @property
     def variances(self) -> np.ndarray:
         """The variances (cases, channels) of the channels."""
-        return self._of_channels @ integration_weights(self.batch.omega)
+        return self._of_channels.total @ integration_weights(self.batch.omega)
 
     @cached_property
     def peaks(self) -> list[list[Peak]]:
         """The peaks that the grid does not resolve, by load case."""
         batch, is_dynamic = self.batch, self.response.lines is not None
-        outputs = batch.point.outputs
-        return response_peaks(outputs, batch.omega, self._of_channels, dynamic_lines=is_dynamic)
+        outputs, spectra = batch.point.outputs, self._of_channels.total
+        return response_peaks(outputs, batch.omega, spectra, dynamic_lines=is_dynamic)
 
     def take(self, chosen: np.ndarray) -> SolvedBatch:
         """Return the load cases of a mask (cases,), with the spectra if they are known."""
@@ -58,7 +58,7 @@ class SolvedBatch:
         batch = replace(self.batch, cases=[self.batch.cases[k] for k in index.tolist()])
         part = SolvedBatch(batch, self.response.take(index))
         if "spectra" in vars(self):
-            vars(part)["spectra"] = self.spectra[index]
+            vars(part)["spectra"] = self.spectra.take(index)
         return part
 
     def results(self) -> list[LoadCaseResult]:
@@ -76,7 +76,7 @@ class SolvedBatch:
                 drift=batch.drift,
                 rotor=batch.rotor,
                 refined_peaks=batch.peaks,
-                known_spectra=self._of_channels[k],
+                known_spectra=self._of_channels.take(k),
             )
             for k, case in enumerate(batch.cases)
         ]
@@ -87,7 +87,7 @@ def point_statistics(
     response: Response,
     settings: Settings,
     rotor: RotorSimulation | None,
-    spectra: np.ndarray | None = None,
+    spectra: ChannelSpectra | None = None,
 ) -> Statistics:
     """Return the statistics of all channels and resultants, within the controller's limits.
 
@@ -103,7 +103,7 @@ def point_statistics(
         static_gains=point.static_gains if rotor else None,
         rotating=point.rotating(response),
         rainflow=settings.rainflow,
-        spectra=spectra,
+        known=spectra,
     )
     lower, upper = point.limits(unlimited.names)
     return unlimited.limited(lower, upper)

@@ -187,7 +187,7 @@ def _scatter(result: LoadCaseResult, duration: float) -> dict[str, float]:
     inputs = result.response.excitation
     if inputs.regular or not inputs.stacked().any():
         return {}
-    scatter = std_scatter(result.omega, result.fixed_frame_spectra.T, duration)
+    scatter = std_scatter(result.omega, result.fixed_frame_spectra.total.T, duration)
     return {
         name: float(value)
         for name, value in zip(result.point.outputs.names, scatter, strict=True)

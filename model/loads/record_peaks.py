@@ -124,7 +124,7 @@ class SlowChannels:
             gains = (scale[:, None, None] * self.per_input[k]).astype(np.complex64)
             amplitudes = gains.swapaxes(0, 1) @ records.inputs  # (harmonics, channels, records)
             amplitudes[0] -= (amplitudes[0] @ signals.probability)[:, None]
-            slow = fourier.series(amplitudes.transpose(1, 2, 0), _STEPS, axis=-1)
+            slow = fourier.series(amplitudes.swapaxes(0, 1), _STEPS, axis=1)
             rest = np.sqrt(np.maximum(1 - slow_variance[k] / m0[k], 0.0))
             rice = rest, rate[k] * signals.length, signals.probability, duration / signals.length
             peaks = np.array([_expected_peaks(slow, sign, *rice) for sign in (1.0, -1.0)])
@@ -134,10 +134,11 @@ class SlowChannels:
 
 
 def _cumulants(slow: NDArray, probability: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the third and fourth cumulants of series (channels, records, times) without means."""
+    """Return the third and fourth cumulants of series (channels, times, records) without means."""
     square = slow * slow
-    sums = np.vecdot(slow, slow), np.vecdot(square, slow), np.vecdot(square, square)
-    second, third, fourth = np.array(sums) @ probability / slow.shape[-1]
+    pairs = (slow, slow), (square, slow), (square, square)
+    sums = [np.einsum("ctr,ctr->cr", *pair) for pair in pairs]
+    second, third, fourth = np.array(sums) @ probability / slow.shape[1]
     return third, fourth - 3 * second**2
 
 
@@ -153,7 +154,7 @@ def _expected_peaks(
 
     Parameters
     ----------
-    slow : (channels, records, times) array
+    slow : (channels, times, records) array
         Their slow parts.
     sign : float
         1 for the peaks above the mean, and -1 for those below it.
@@ -166,7 +167,7 @@ def _expected_peaks(
     count : float
         Records in the duration of the extremes.
     """
-    highest = slow.max(axis=-1) if sign > 0 else -slow.min(axis=-1)
+    highest = slow.max(axis=1) if sign > 0 else -slow.min(axis=1)
     below, above = np.outer(_MARGINS, np.maximum(rest, 0.01))
     first_level, last_level = highest.min(axis=1) - below, highest.max(axis=1) + above
     step = (last_level - first_level) / (_LEVELS - 1)
@@ -193,15 +194,17 @@ def _expected_peaks(
 @unmanaged
 def _count_levels(series: NDArray, first: NDArray, step: NDArray, time_at_level: NDArray) -> None:
     """Add the share of time (channels, records, levels) that series spend at even levels."""
-    channels, records, times = series.shape
-    share, last = 1 / times, time_at_level.shape[2] - 2
+    channels, times, records = series.shape
+    one, share = np.uint32(1), np.float32(1 / times)
+    last = np.float32(time_at_level.shape[2] - 2)
     for channel in range(channels):
-        origin, per_step = first[channel], 1 / step[channel]
-        for record in range(records):
-            counts = time_at_level[channel, record]
-            for value in series[channel, record]:
-                position = (value - origin) * per_step
+        origin, per_step = np.float32(first[channel]), np.float32(1 / step[channel])
+        # Successive values of one record would wait for each other, as they share their levels.
+        for time in range(times):
+            for record in range(records):
+                position = (series[channel, time, record] - origin) * per_step
                 if position >= 0:
-                    below = min(int(position), last)
-                    counts[below] += (below + 1 - position) * share
-                    counts[below + 1] += (position - below) * share
+                    below = np.uint32(min(position, last))
+                    above = (position - np.float32(below)) * share
+                    time_at_level[channel, record, below] += share - above
+                    time_at_level[channel, record, below + one] += above

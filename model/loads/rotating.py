@@ -139,7 +139,7 @@ def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
     width = np.diff(band_edges(omega))
     spread = np.hypot(std, 0.5 * np.interp(centre, omega, width))[:, None]
     z = (omega - np.maximum(centre, omega[0])[:, None]) / spread
-    weights = np.exp(-0.5 * z**2) * width
+    weights = np.exp(-0.5 * np.minimum(z**2, 100.0)) * width  # an underflow would be slow
     is_significant = weights > _NEGLIGIBLE * weights.max(axis=1, keepdims=True)
     is_on_grid = centre < omega[-1]
     weights *= is_significant & is_on_grid[:, None]

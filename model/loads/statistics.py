@@ -9,6 +9,7 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from types import SimpleNamespace
+from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -23,8 +24,7 @@ from model.loads.channels import (
     channel_mean,
     channel_nonlinearity,
     channel_response,
-    channel_transfer,
-    response_spectra,
+    spectra_by_cause,
 )
 from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import (
@@ -280,6 +280,17 @@ class Statistics:
         )
 
 
+class ChannelSpectra(NamedTuple):
+    """The PSDs (..., channels, frequencies) of channels, and their linear response to the waves."""
+
+    total: np.ndarray
+    of_waves: np.ndarray
+
+    def take(self, index: Any) -> ChannelSpectra:
+        """Return the part that an index of NumPy selects."""
+        return ChannelSpectra(self.total[index], self.of_waves[index])
+
+
 def statistics(
     outputs: LinearOutputs,
     response: Response,
@@ -289,7 +300,7 @@ def statistics(
     static_gains: np.ndarray | None = None,
     rotating: RotatingLoads | None = None,
     rainflow: bool = True,
-    spectra: np.ndarray | None = None,
+    known: ChannelSpectra | None = None,
 ) -> Statistics:
     """Return the statistics of the channels of a response, followed by those of their resultants.
 
@@ -311,8 +322,8 @@ def statistics(
     rainflow : bool
         Whether DELs are rainflow counts (`model.loads.synthesis`). Otherwise they are Dirlik's,
         which takes harmonics as Gaussian.
-    spectra : (..., channels and projections, frequencies) array, optional
-        The `channel_spectra` of the outputs `with_projections`, if they are known.
+    known : ChannelSpectra, optional
+        The spectra of the outputs `with_projections`, if they are known.
     """
     # Resultants are made from projections of their vectors, which are treated as further channels.
     extended = with_projections(outputs)
@@ -326,17 +337,17 @@ def statistics(
         cyclic_psd = to_extended**2 @ rotating.spectra.mT
     # A varying rotor speed modulates the spectra, which changes extremes and damage.
     speed_factors = rotating.speed_factors if rotating and rotor else None
-    if spectra is None and (rainflow or speed_factors is not None):
-        spectra = channel_spectra(extended, response)
-    mixture = None
-    if spectra is not None and speed_factors is not None:
-        of_wind = spectra - _wave_spectra(extended, response)
-        mixture = SpeedMixture(omega, spectra + cyclic_psd, of_wind, speed_factors)
-    if spectra is None:
+    if known is None and (rainflow or speed_factors is not None):
+        known = channel_spectra(extended, response)
+    mixture = spectra = None
+    if known is not None and speed_factors is not None:
+        of_wind = known.total - known.of_waves
+        mixture = SpeedMixture(omega, known.total + cyclic_psd, of_wind, speed_factors)
+    if known is None:
         moments = np.maximum(channel_moments(extended, response), 0.0)
         moments = moments + stress_moments(cyclic_psd, omega)
     else:
-        spectra = np.maximum(spectra, 0.0) + cyclic_psd
+        spectra = np.maximum(known.total, 0.0) + cyclic_psd
         moments = stress_moments(spectra, omega)
     rainflow_psd = spectra if rainflow else None  # None keeps Dirlik's DELs
 
@@ -372,13 +383,6 @@ def statistics(
     ]
     linear = join([channels, *resultants])
     return linear if rotor is None else _with_rotor(linear, rotor)
-
-
-def _wave_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the PSDs (..., channels, frequencies) of the linear response to the waves."""
-    waves = response.excitation.wave_spectrum[..., None, :, :]
-    transfer = channel_transfer(outputs, response.to_rotor_inputs())[..., : waves.shape[-2], :]
-    return (np.abs(transfer) ** 2 * waves).sum(axis=-2)
 
 
 def _random_statistics(
@@ -422,15 +426,20 @@ def _with_peaks(random: Statistics, peaks: RecordPeaks) -> Statistics:
     )
 
 
-def channel_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the PSDs (..., channels, frequencies), with few load cases in memory at a time."""
+def channel_spectra(outputs: LinearOutputs, response: Response) -> ChannelSpectra:
+    """Return the spectra of channels, with few load cases in memory at a time."""
+
+    def of_part(part: Response) -> np.ndarray:
+        channels = channel_response(outputs, part)
+        waves, wind = spectra_by_cause(channels, part)
+        return np.array([waves + wind, np.maximum(waves - channels.incoherent, 0.0)])
+
     input_count = response.motion.shape[-2]
     chunk = math.ceil(_CHUNK / input_count)
     parts = [response]
     if response.motion.ndim > 3 and outputs.mean.ndim == 1:  # many load cases of one design
         parts = [response.take(slice(k, k + chunk)) for k in range(0, len(response.motion), chunk)]
-    spectra = [response_spectra(channel_response(outputs, part), part) for part in parts]
-    return np.concatenate(spectra).mT
+    return ChannelSpectra(*np.concatenate(list(map(of_part, parts)), axis=1).mT)
 
 
 def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:

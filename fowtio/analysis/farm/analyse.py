@@ -260,7 +260,7 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
 
 def _unresolved_peaks(point: OperatingPoint, response: Response, omega: np.ndarray) -> list[Peak]:
     """Return the peaks in the channels of one floater whose error deserves an alert."""
-    spectra, is_dynamic = channel_spectra(point.outputs, response), response.lines is not None
+    spectra, is_dynamic = channel_spectra(point.outputs, response).total, response.lines is not None
     (peaks,) = response_peaks(point.outputs, omega, spectra, dynamic_lines=is_dynamic)
     return [peak for peak in peaks if peak.error > ALERT_TOLERANCE]
 

@@ -78,7 +78,7 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     tail_widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
     if np.all(tail_widths < 1e-6 * low):  # the grid covers the default range
         return
-    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra.total)
     omitted = spectra[:, [0, -1]] @ tail_widths.clip(0.0)
     fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
     if fraction.max() > ALERT_TOLERANCE:
@@ -121,7 +121,7 @@ def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
     """Return the PSDs (c, n) of the outputs, with zeros for those of negligible size."""
     outputs = item.point.outputs
-    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
+    spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra.total)
     std = item.statistics.select(outputs.names).std
     relevant = np.isin(range(len(std)), compared_channels(outputs.names, outputs.units, std))
     return spectra * relevant[:, None]

@@ -23,7 +23,7 @@ from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at, extrapolation_error
 from model.hydro.qtf import QTF
 from model.hydro.scales import largest_of_kind
-from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS, channel_response
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.loads.resultants import COMPONENTS, OFFSET
 
 _EXTEND = "Compute the coefficients for these frequencies too."
@@ -69,9 +69,7 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
     compared = compared_channels(outputs.names, outputs.units, known.std)
     wanted = set(design_channels(outputs.names)) - set(ROTOR_CHANNELS)
     channels = [k for k in compared if outputs.names[k] in wanted]
-    design = outputs.select([outputs.names[k] for k in channels])
-    gain = np.abs(channel_response(design, item.response).to_wave) ** 2
-    extrapolated = np.einsum("hn,hnc->cn", waves, gain)
+    extrapolated = item.fixed_frame_spectra.of_waves[channels] * outside
     total = known.moments[channels][:, [0, 2]] * [1, (2 * np.pi) ** 2]  # m₀ and m₂, in rad/s
 
     def change_without(spectra: np.ndarray) -> np.ndarray:
