@@ -23,6 +23,7 @@ from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import ProgressBar
+from model.frequencies import midpoints
 from model.loads.counted import counted_statistics
 from model.loads.resultants import components
 from model.loads.statistics import Statistics, join
@@ -31,6 +32,7 @@ RECORD = 1800.0  # s at full scale; it has all frequencies of the default grid
 _SAMPLES = 14400  # of a record, which resolve loads of 2 Hz
 _RECORD_COUNTS = {TAUT: 12, LARGE_OFFSETS: 8, SHAPE: 4}  # the peaks of taut lines scatter most
 _IN_ROTATIONS = 4  # records, each of which takes ten times as long
+_FEWEST_CYCLES = 10.0  # it keeps the time steps of all records within 5 % of their mean
 _LOOSENESS = 3.0  # on the tolerances of a record; its error stays far below the sampling error
 _MOST_FAILURES = 0.25  # share of the records
 _DIVERGED = "the iteration of the nonlinear records does not converge"
@@ -101,11 +103,11 @@ def _counted(
     progress = ProgressBar("%d of %d nonlinear records", 0, count)
     records: list[dict[str, np.ndarray]] = []
     failed = 0
-    for number in range(count):
+    for number, stretch in enumerate(_stretches(result, count, step * _SAMPLES)):
         seed = result.settings.seed * count + number
         given = Realisation(
             count=_SAMPLES,
-            step=step,
+            step=stretch * step,
             seed=seed,
             linear_blades=not with_blades,
             looseness=_LOOSENESS,
@@ -121,6 +123,19 @@ def _counted(
             records.append({name: values for name, values in series.items() if name in recorded})
     by_channel = {name: np.array([record[name] for record in records]) for name in records[0]}
     return _statistics(result, linear, by_channel, step), len(records), failed
+
+
+def _stretches(result: LoadCaseResult, count: int, duration: float) -> np.ndarray:
+    """Return factors (count,) near 1 on the duration [s] of periodic records.
+
+    A resonance can be narrower than the spacing of the harmonics. Records of one duration would
+    all hit it, or all miss it. These differ by up to one period of the most slowly decaying mode,
+    so that their harmonics together sample its resonance evenly.
+    """
+    modes = result.modes_with_drag
+    slowest = np.argmin(np.abs(modes.damping_ratio) * modes.frequency)
+    cycles = modes.frequency[slowest] * duration / (2 * np.pi)
+    return 1 + (midpoints(np.linspace(-0.5, 0.5, count + 1)) / max(cycles, _FEWEST_CYCLES))
 
 
 def _statistics(

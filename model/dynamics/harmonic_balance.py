@@ -201,8 +201,11 @@ def solve_periodic(
     """
     terms, nonlinear = _split_forces(forces, dofs, position, record, results)
     is_decay = isinstance(start, InitialPosition)
-    if start and is_decay:  # it converges only with some damping in the linear terms
-        trial = _TrialDamping(batch.take(terms, 0), start, record)
+    has_dominant = any(part.dominant for part in nonlinear)
+    trial = None
+    if is_decay or has_dominant:  # they converge only with some damping in the linear terms
+        damped = start.rows.any(axis=0) if start and is_decay else np.ones(len(dofs), bool)
+        trial = _TrialDamping(batch.take(terms, 0), damped, record, is_cancelled=is_decay)
         nonlinear[trial] = dofs
         terms += trial.linear_part
     receptance, excitation = _linear_system(batch.take(terms, 0), record)
@@ -267,13 +270,15 @@ def solve_periodic(
 
     # Each pass updates `motion`, so the return values are not needed here.
     next_pass(motion, rough)
+    if trial:
+        trial.is_cancelled = True
     next_pass(motion, rough if repeated else fine)
     if repeated:
         method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING, record.allocate)
         limit = MAX_PASSES
         stalling = next((part for part in nonlinear if part.instants), None)
         # A march holds the other residuals fixed, so it is wasted if one of them is dominant.
-        if stalling and not any(part.dominant for part in nonlinear):
+        if stalling and not has_dominant:
             method = _MarchingSteps(stalling, nonlinear[stalling], dofs, receptance, record)
             limit = min(limit, _MAX_MARCHES)
         name, tolerance = "outer harmonic balance", looseness * PASS_TOLERANCE
@@ -364,31 +369,31 @@ def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[LargeArr
 
 
 class _TrialDamping(NonlinearForce):
-    """A damping of the released motions that its residual cancels.
+    """A damping in the linear terms that its residual cancels, so that the solution is the same.
 
-    In still water the linear terms lack all drag. The iteration would begin with an oscillation
-    that never decays, whose drag is so large that it diverges.
+    In still water the linear terms lack all drag. A free decay would begin with an oscillation that
+    never ends, whose drag is so large that the iteration diverges. Large rotations do the same to
+    an undamped resonance, so their first pass is that of the damped floater (continuation).
     """
 
-    def __init__(self, terms: LinearTerms, start: InitialState, record: PeriodicRecord) -> None:
-        """Choose a diagonal damping for the DOFs that the initial position prescribes.
-
-        The damping only helps a free decay to converge. It is added to the linear terms, and
-        `residual` cancels it, so the solution does not change.
-        """
+    def __init__(
+        self, terms: LinearTerms, damped: NDArray, record: PeriodicRecord, *, is_cancelled: bool
+    ) -> None:
+        """Choose a diagonal damping for the DOFs of the mask `damped`."""
         assert terms.mass is not None
         assert terms.stiffness is not None
         critical = 2 * np.sqrt(np.abs(np.diag(terms.mass) * np.diag(terms.stiffness)))
         # Cancelling it takes about one iteration for each time constant in the period.
         limit = 2 * np.diag(terms.mass) * _TRIAL_DECAYS / record.period
         damping = np.minimum(_TRIAL_DAMPING * critical, limit)
-        self.damping = np.diag(np.where(start.rows.any(axis=0), damping, 0.0))
+        self.damping = np.diag(np.where(damped, damping, 0.0))
+        self.is_cancelled = is_cancelled
         self.linear_part = LinearTerms(damping=self.damping[None])
         self.record = record
 
     def residual(self, motion: NDArray) -> NDArray:
-        """Return the opposite (harmonics, dofs) of the damping force."""
-        return self.record.rate(motion) @ self.damping
+        """Return the opposite (harmonics, dofs) of the damping force, once it `is_cancelled`."""
+        return self.record.rate(motion) @ (self.is_cancelled * self.damping)
 
 
 def _pull_to_start(
