@@ -20,11 +20,8 @@ import pandas as pd
 import fowtio
 from fowtio.alerts import concerning
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.model import ModelOptions
-from fowtio.analysis.wind import turbulent_wind
 from fowtio.atomic import copy_path, path_inside, work_folder, write_file
 from fowtio.errors import ModelError
-from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import set_matrix, set_values
 from fowtio.formats.openfast.turbsim import hub_wind, write_turbsim
 from fowtio.formats.timeseries import TimeSeries
@@ -45,7 +42,7 @@ from validation.tools.scorecard.references import join_seeds, pooled_statistics,
 from validation.tools.scorecard.report import FOLDER
 from validation.tools.scorecard.score import STUDY, predicted, score_channels
 from validation.tools.scorecard.simulate import OUTPUT_STEP, reference_plan
-from validation.tools.scorecard.wind import field_axes, veers_field
+from validation.tools.scorecard.wind import planned_field
 
 RECORDS = FOLDER / "paired"
 TIME_STEP = 0.0125  # s; the mean yaw moment of AeroDyn 5.0.0 has an error that grows with it
@@ -115,12 +112,7 @@ def _plan(study: Study, case: LoadCase) -> Plan:
 
 def paired_field(study: Study, case: LoadCase) -> WindField:
     """Return the wind field of the record of a load case."""
-    structure = read_deck(study.require_deck("the scorecard")).elastodyn.structure
-    plan, wind = _plan(study, case), turbulent_wind(case, structure, ModelOptions())
-    assert wind is not None
-    assert case.shear is not None
-    y, z = field_axes(structure, plan.clearance)
-    return veers_field(wind, y, z, shear=case.shear, period=PERIOD, seed=plan.first_seed)
+    return planned_field(study, case, _plan(study, case))
 
 
 def write_paired_run(study: Study, case: LoadCase, field: WindField, folder: Path) -> Path:

@@ -7,13 +7,15 @@ from dataclasses import replace
 from pathlib import Path
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.atomic import atomic_file, work_folder, write_file
+from fowtio.atomic import atomic_file, move_file, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import map_rows, set_values
 from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.turbsim import write_turbsim
 from fowtio.formats.series.read import read_timeseries
-from fowtio.openfast.runs import Plan, record, run_all, write_runs
+from fowtio.openfast.input_files import MAIN, WIND_FIELD
+from fowtio.openfast.runs import Plan, record, run_all, run_program, write_runs
 from fowtio.progress import log
 from fowtio.study.study_file import Study
 from validation.tools.reference_runs import stored_plan
@@ -25,9 +27,11 @@ from validation.tools.scorecard.references import (
     reduce_record,
     reference_path,
 )
+from validation.tools.scorecard.wind import planned_field
 
 TRANSIENT = 200.0  # s; the runs start near the mean position
 OUTPUT_STEP = 0.05  # s; resolves the second tower and blade modes
+_LONGEST_OF_TURBSIM = 1800.0  # s; beyond it, TurbSim takes longer than OpenFAST
 _REMADE_DURATION = 1800.0  # s
 _MAX_STD_RATIO = 5.0  # between batches; stable records of the scorecard stay below 2
 _CLEARANCE = {"barge_5mw": 75.0}  # m; this rotor leaves a wind field of the default width
@@ -83,8 +87,15 @@ def complete_reference(
     _, runs = write_runs(replace(study, cases=(case,)), folder, plan)
     for library in runs[0].libraries:
         log.warning(f"OpenFAST loads {library.path}")
-    run_all(runs, folder, program, jobs=jobs)
-    for run in runs:
+    if plan.duration <= _LONGEST_OF_TURBSIM:
+        run_all(runs, folder, program, jobs=jobs)
+    for seed, run in enumerate(runs, plan.first_seed):
+        if not record(folder, run).exists():
+            field = planned_field(study, case, replace(plan, first_seed=seed), band=0.01)
+            write_turbsim(field, folder / run.name / WIND_FIELD)
+            if failure := run_program(program, MAIN, folder / run.name):
+                raise ModelError(f"{run.name}: {failure}")
+            move_file(folder, Path(run.name, MAIN).with_suffix(".outb"), record(folder, run).name)
         store_record(study, case, record(folder, run))
 
 

@@ -15,6 +15,12 @@ import math
 import numpy as np
 import scipy
 
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import ModelOptions
+from fowtio.analysis.wind import turbulent_wind
+from fowtio.formats.deck.deck import read_deck
+from fowtio.openfast.runs import Plan
+from fowtio.study.study_file import Study
 from model import fourier
 from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_field import WindField
@@ -25,6 +31,17 @@ _STEP = 0.1  # s
 POINTS = 17  # along each side of the grid around the rotor, in all references of the scorecard
 _INCOHERENT = 1e-4  # nodes are independent where the coherence of neighbours is below this
 _LARGEST_DECAY = 50.0  # exponent of the coherence; arithmetic near underflow is slow
+
+
+def planned_field(study: Study, case: LoadCase, plan: Plan, *, band: float = 0.0) -> WindField:
+    """Return the `veers_field` of the first seed of a plan, which repeats after its duration."""
+    structure = read_deck(study.require_deck("the scorecard")).elastodyn.structure
+    wind = turbulent_wind(case, structure, ModelOptions())
+    assert wind is not None
+    assert case.shear is not None
+    y, z = field_axes(structure, plan.clearance)
+    seed = plan.first_seed
+    return veers_field(wind, y, z, shear=case.shear, period=plan.duration, seed=seed, band=band)
 
 
 def field_axes(structure: TurbineStructure, clearance: float) -> tuple[np.ndarray, np.ndarray]:
@@ -42,12 +59,20 @@ def field_axes(structure: TurbineStructure, clearance: float) -> tuple[np.ndarra
 
 
 def veers_field(
-    wind: WindState, y: np.ndarray, z: np.ndarray, *, shear: float, period: float, seed: int
+    wind: WindState,
+    y: np.ndarray,
+    z: np.ndarray,
+    *,
+    shear: float,
+    period: float,
+    seed: int,
+    band: float = 0.0,
 ) -> WindField:
     """Return a field with a power-law profile on a grid [m], which repeats after a period [s].
 
     IEC 61400-1 gives a coherence only for the longitudinal component. It is used for all three, as
-    in the fields of `fowtio openfast`.
+    in the fields of `fowtio openfast`. Harmonics share a coherence if its rates of decay differ by
+    less than the fraction `band`.
     """
     count = round(period / _STEP)
     omega = fourier.harmonics(count, _STEP)
@@ -58,12 +83,15 @@ def veers_field(
     # NumPy guarantees the numbers of RandomState in all versions, but not those of Generator.
     turns = np.random.RandomState(seed).random_sample((len(omega), len(nodes), 3))
     amplitudes = np.exp(2j * np.pi * turns)
+    factorised_rate = 0.0
     for k, rate in enumerate(coherence_rate(wind, omega)):
         if np.exp(-rate * nearest) < _INCOHERENT:
             break
-        # The Cholesky factor is unique, whereas eigenvectors would depend on the machine.
-        coherence = np.exp(-np.minimum(rate * distance, _LARGEST_DECAY))
-        factor = scipy.linalg.cholesky(coherence, lower=True, check_finite=False)
+        if rate >= (1 + band) * factorised_rate:
+            # The Cholesky factor is unique, whereas eigenvectors would depend on the machine.
+            coherence = np.exp(-np.minimum(rate * distance, _LARGEST_DECAY))
+            factor = scipy.linalg.cholesky(coherence, lower=True, check_finite=False)
+            factorised_rate = rate
         amplitudes[k] = factor @ amplitudes[k].real + 1j * (factor @ amplitudes[k].imag)
     spectra = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
     amplitudes *= np.sqrt(2 * omega[1] * spectra.T)[:, None]
