@@ -32,6 +32,7 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, dof_list
 from fowtio.report.table import Table, number
 from fowtio.results import tables
+from fowtio.results.corrections import with_corrections
 from fowtio.results.inputs import input_files, origin, repeat_command, turbine_statement
 from fowtio.results.omitted_physics import (
     OMITTED_PHYSICS,
@@ -145,6 +146,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
         summary=[
             tables.periods_by_point(results),
             _key_figures(results) if loads else None,
+            with_corrections("", loads) or None,  # the terminal omits the notes of tables
             storms,
             cable_table(loads),
         ],

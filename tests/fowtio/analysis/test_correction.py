@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -11,7 +12,9 @@ from fowtio.analysis import correction
 from fowtio.cache import without_reuse
 from fowtio.errors import ModelError
 from fowtio.results import tables
+from fowtio.results.report.run import run_document
 from model.loads.resultants import OFFSET
+from validation.tools.scorecard.score import read_scores
 
 SCORECARD = Path(__file__).parents[3] / "validation" / "scorecard"
 
@@ -70,6 +73,21 @@ def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
     assert result.largest["TwrBsMyt"] == taut[0].largest["TwrBsMyt"]
 
 
+def test_the_records_sample_an_undamped_resonance_evenly():
+    """Over the resonance 1 / (d² + w²), the harmonics must give the integral π / w.
+
+    d is the distance from the natural frequency, and w the half width, in steps of the harmonics.
+    """
+    modes = SimpleNamespace(frequency=np.array([1.0, 0.122]), damping_ratio=np.array([0.05, 0.004]))
+    result = SimpleNamespace(modes_with_drag=modes)
+    durations = 1800 * correction._stretches(result, 4, 1800.0)
+    cycles = 0.122 * durations / (2 * np.pi)
+    width = 0.004 * cycles
+    sums = (width / np.pi / ((np.arange(200)[:, None] - cycles) ** 2 + width**2)).sum(axis=0)
+    assert sums.max() > 3 * sums.min()  # a single duration can be far off
+    assert sums.mean() == pytest.approx(1.0, abs=0.06)  # 2 exp(-8 π w) remains
+
+
 @pytest.mark.extended
 def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     """27 hours of nonlinear records give 3.1 MN above the mean, with a standard error of 5 %."""
@@ -89,6 +107,9 @@ def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     assert "corrected" in codes(results, "info")
     assert "taut_line" not in codes(results, "warning")
     assert "tensions and offsets in 'storm'" in tables.summary([item]).note
+    assert "Nonlinear records correct the tensions and offsets in 'storm'." in (
+        run_document(results).summary
+    )
     assert "T[1]" in [row[0] for row in tables.standard_errors(item).rows]
 
 
@@ -111,6 +132,15 @@ def test_a_skewed_tension_counts_only_if_the_line_causes_that(floater, wind, is_
     results = fowtio.analyse(model, [case], model.settings.linear)
     assert results[0].statistics["T[1]"].skewness > 2 / 3
     assert ("taut_line" in codes(results, "warning")) == is_taut
+
+
+@pytest.mark.slow
+def test_the_tower_moment_in_the_barges_storm_is_that_of_openfast():
+    """Yaw turns the roll into fore-aft loads. The linear σ is half of OpenFAST's."""
+    scores = read_scores(SCORECARD / "statistics.csv").loc[("barge_5mw_storm", "TwrBsMyt")]
+    model, case = scorecard_case("barge_5mw", "storm")
+    moment = fowtio.analyse(model, [case])[0].statistics["TwrBsMyt"]
+    assert moment.std == pytest.approx(scores["std_openfast"], abs=2 * moment.std_standard_error)
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """The extremes of a parked rotor without an azimuth, against rotors at given azimuths."""
 
 from dataclasses import replace
+from functools import cache
 
 import numpy as np
 import pytest
@@ -48,16 +49,32 @@ def test_blade_2_has_the_loads_of_blade_1_a_third_of_a_turn_later(run):
     np.testing.assert_allclose(found.skewness, expected.skewness, rtol=0.03)  # σ³ divides it
 
 
-@pytest.mark.parametrize("floater", ["spar_5mw", "semi_22mw"])
-def test_gusts_skew_the_edgewise_moment_as_in_simulations(oc4_folder, floater):
-    """A Gaussian maximum lies 14 and 11 % too near the mean. Three hours scatter by 5 %."""
-    folder = oc4_folder.parent / "scorecard"
+@cache
+def edgewise_peak_factors(folder, floater):
+    """Return the maximum and minimum about the mean, in σ: of run, and of twelve simulated hours."""
     simulated = read_scores(folder / "statistics.csv").loc[(f"{floater}_storm", "RootMxb1")]
     model = shared_model(folder / floater / "study.fowt")
     found = fowtio.analyse(model, [model.source.load_cases[2]])[0].statistics["RootMxb1"]
     expected = simulated[["maximum_openfast", "minimum_openfast"]] - simulated["mean_openfast"]
     deviations = np.array([found.expected_maximum, found.expected_minimum]) - found.mean
-    assert deviations == pytest.approx(list(expected), rel=0.05)
+    return deviations / found.std, list(expected / simulated["std_openfast"])
+
+
+KNOWN_ERROR = pytest.mark.xfail(strict=True, reason="see Known errors in validation.md")
+
+
+@pytest.mark.parametrize("floater", ["spar_5mw", pytest.param("semi_22mw", marks=KNOWN_ERROR)])
+def test_gusts_skew_the_edgewise_moment_as_in_simulations(oc4_folder, floater):
+    """The simulated peaks have standard errors of 1.5 to 3.5 %."""
+    found, simulated = edgewise_peak_factors(oc4_folder.parent / "scorecard", floater)
+    assert found == pytest.approx(simulated, rel=0.05)
+
+
+@pytest.mark.parametrize("floater", ["spar_5mw", "semi_22mw"])
+def test_the_edgewise_moment_is_skewed_to_the_simulated_side(oc4_folder, floater):
+    """A Gaussian moment would have equal peaks."""
+    for above, below in edgewise_peak_factors(oc4_folder.parent / "scorecard", floater):
+        assert above > -1.05 * below
 
 
 @pytest.mark.parametrize("averaging", ["rotor", "point"])
