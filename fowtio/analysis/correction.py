@@ -23,10 +23,12 @@ from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import ProgressBar
+from model.conventions import even_angles
 from model.frequencies import midpoints
 from model.loads.counted import counted_statistics
 from model.loads.resultants import components
 from model.loads.statistics import Statistics, join
+from model.mooring.channels import is_tension
 
 RECORD = 1800.0  # s at full scale; it has all frequencies of the default grid
 _SAMPLES = 14400  # of a record, which resolve loads of 2 Hz
@@ -58,14 +60,14 @@ def corrected(result: LoadCaseResult) -> LoadCaseResult:
     if is_capsizing or largest_offset(result) > result.model.depth:  # an error of the checks
         return replace(result, known_nonlinearities=remaining("no model of fowtio holds there"))
 
+    # The linear statistics tell a full solution from one that shares the turbine of another.
+    linear = result.all_statistics
     inputs = replace(result.model, source=None), result.case, result.settings, result.omega
-    counted, converged, failed = disk_cached(
-        "correction", content_key(*inputs), lambda: _counted(result, effects)
-    )
+    key = content_key(*inputs, linear.names, linear.std)
+    counted, converged, failed = disk_cached("correction", key, lambda: _counted(result, effects))
     if counted is None:
         return replace(result, known_nonlinearities=remaining(_DIVERGED))
 
-    linear = result.all_statistics
     others = linear.select([name for name in linear.names if name not in counted.names])
     statistics = join([others, counted]).select(linear.names)
     duration = converged * RECORD * result.model.time_scale
@@ -103,12 +105,14 @@ def _counted(
     progress = ProgressBar("%d of %d nonlinear records", 0, count)
     records: list[dict[str, np.ndarray]] = []
     failed = 0
+    azimuths = even_angles(count)
     for number, stretch in enumerate(_stretches(result, count, step * _SAMPLES)):
         seed = result.settings.seed * count + number
         given = Realisation(
             count=_SAMPLES,
             step=stretch * step,
             seed=seed,
+            azimuth=np.full(_SAMPLES, azimuths[number]) if _covers_azimuths(result) else None,
             linear_blades=not with_blades,
             looseness=_LOOSENESS,
         )
@@ -138,22 +142,33 @@ def _stretches(result: LoadCaseResult, count: int, duration: float) -> np.ndarra
     return 1 + (midpoints(np.linspace(-0.5, 0.5, count + 1)) / max(cycles, _FEWEST_CYCLES))
 
 
+def _covers_azimuths(result: LoadCaseResult) -> bool:
+    """Return whether the rotor stands still at an unknown azimuth."""
+    parked = result.point.operation.parked
+    return parked is not None and not parked.turns and parked.azimuth is None
+
+
 def _statistics(
     result: LoadCaseResult, linear: Statistics, series: dict[str, np.ndarray], step: float
 ) -> Statistics:
     """Return the `counted_statistics`, whose extremes cover an unknown azimuth."""
-    parked = result.point.operation.parked
-    if parked is None or parked.turns or parked.azimuth is not None:
-        return counted_statistics(linear, series, step)
+    uncentred = counted_statistics(linear, series, step)
+    if not _covers_azimuths(result):
+        return uncentred
 
     # Such a rotor stands elsewhere in each record. As in the linear statistics, the means are
     # averaged over the azimuth, and its worst position adds to the extremes.
     centred = {name: x - x.mean(axis=1, keepdims=True) + x.mean() for name, x in series.items()}
     counted = counted_statistics(linear, centred, step)
     above, below = linear.periodic_extremes.T
+    # Neither a magnitude nor a tension can be negative.
+    is_positive = is_tension(linear.names) | np.isin(linear.names, list(linear.cross_moments))
+    below = np.where(is_positive, np.minimum(below, counted.minimum.clip(0.0)), below)
+    errors = np.column_stack([uncentred.standard_error[:, 0], counted.standard_error[:, 1:]])
     return replace(
         counted,
         extreme=counted.extreme + above,
         extreme_below=counted.extreme_below + below,
-        periodic_extremes=linear.periodic_extremes,
+        periodic_extremes=np.column_stack([above, below]),
+        standard_error=errors,
     )

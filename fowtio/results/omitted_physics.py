@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
 from fowtio.analysis.analyse import solve_cases
@@ -68,21 +68,18 @@ def measure_omitted_physics(item: LoadCaseResult) -> OmittedPhysics | None:
     if not study_lines:
         return None
     try:
-        (fuller,) = solve_cases(assemble_model(model, [item.case], item.settings.linear))
+        (fuller,) = solve_cases(assemble_model(model, [item.case], item.settings))
     except FowtioError as error:
         physics = " and ".join(study_lines)
         log.warning(f"the effect of {physics} on {item.case.name!r} is unknown: {error}")
         return None
-    # The further solution is linear, and keeps what nonlinear records have added to the first.
-    linear = replace(item, all_statistics=item.linear_statistics)
-    tension, offset = largest_tension(item), largest_offset(item)
     return OmittedPhysics(
         case=item.case.name,
         physics=tuple(study_lines),
-        tension=tension,
-        tension_with_physics=tension + largest_tension(fuller) - largest_tension(linear),
-        offset=offset,
-        offset_with_physics=offset + largest_offset(fuller) - largest_offset(linear),
+        tension=largest_tension(item),
+        tension_with_physics=largest_tension(fuller),
+        offset=largest_offset(item),
+        offset_with_physics=largest_offset(fuller),
     )
 
 

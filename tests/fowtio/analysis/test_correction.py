@@ -73,6 +73,38 @@ def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
     assert result.largest["TwrBsMyt"] == taut[0].largest["TwrBsMyt"]
 
 
+def sines_by_azimuth(result, given):
+    """Return records about 10 whose means follow the azimuth of a parked rotor."""
+    sine = np.sin(2 * np.pi * np.arange(given.count) / 80)
+    return dict.fromkeys(result.statistics.names, 10 + sine + np.cos(3 * given.azimuth))
+
+
+def test_an_unknown_azimuth_leaves_the_mean_and_no_negative_magnitude(taut, monkeypatch):
+    monkeypatch.setattr(correction, "simulate_channels", sines_by_azimuth)
+    monkeypatch.setattr(correction, "_covers_azimuths", lambda result: True)
+    linear = taut[0].all_statistics
+    linear = replace(linear, periodic_extremes=np.full(linear.periodic_extremes.shape, 20.0))
+    with without_reuse():
+        result = replace(taut[0], settings=taut.model.settings, all_statistics=linear)
+        result = correction.corrected(result)
+    tension = result.statistics["T[1]"]
+    assert tension.mean == pytest.approx(10.0)
+    assert tension.mean_standard_error == pytest.approx(np.sqrt(0.5 / 11))  # of twelve cosines
+    assert tension.expected_maximum == pytest.approx(31.0)
+    assert tension.expected_minimum == pytest.approx(0.0, abs=1e-9)
+    assert result.resultants[OFFSET].expected_minimum == pytest.approx(0.0, abs=1e-9)
+
+
+def test_a_variant_without_resultants_does_not_share_the_records_of_a_full_result(
+    taut, monkeypatch
+):
+    monkeypatch.setattr(correction, "simulate_channels", sines_by_azimuth)
+    monkeypatch.setattr(correction, "_covers_azimuths", lambda result: True)
+    full = replace(taut[0], settings=replace(taut.model.settings, seed=4711))
+    correction.corrected(replace(full, all_statistics=full.statistics))
+    assert OFFSET in correction.corrected(full).correction.channels
+
+
 def test_the_records_sample_an_undamped_resonance_evenly():
     """Over the resonance 1 / (d² + w²), the harmonics must give the integral π / w.
 

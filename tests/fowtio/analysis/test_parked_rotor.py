@@ -51,7 +51,7 @@ def test_blade_2_has_the_loads_of_blade_1_a_third_of_a_turn_later(run):
 
 @cache
 def edgewise_peak_factors(folder, floater):
-    """Return the maximum and minimum about the mean, in σ: of run, and of twelve simulated hours."""
+    """Return maximum and minimum about the mean, in σ: of run, and of twelve simulated hours."""
     simulated = read_scores(folder / "statistics.csv").loc[(f"{floater}_storm", "RootMxb1")]
     model = shared_model(folder / floater / "study.fowt")
     found = fowtio.analyse(model, [model.source.load_cases[2]])[0].statistics["RootMxb1"]
