@@ -87,6 +87,7 @@ def complete_reference(
     _, runs = write_runs(replace(study, cases=(case,)), folder, plan)
     for library in runs[0].libraries:
         log.warning(f"OpenFAST loads {library.path}")
+    assert plan.duration is not None
     if plan.duration <= _LONGEST_OF_TURBSIM:
         run_all(runs, folder, program, jobs=jobs)
     for seed, run in enumerate(runs, plan.first_seed):

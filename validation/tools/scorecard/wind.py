@@ -39,6 +39,7 @@ def planned_field(study: Study, case: LoadCase, plan: Plan, *, band: float = 0.0
     wind = turbulent_wind(case, structure, ModelOptions())
     assert wind is not None
     assert case.shear is not None
+    assert plan.duration is not None
     y, z = field_axes(structure, plan.clearance)
     seed = plan.first_seed
     return veers_field(wind, y, z, shear=case.shear, period=plan.duration, seed=seed, band=band)
