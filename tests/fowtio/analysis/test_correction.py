@@ -169,7 +169,7 @@ def test_a_skewed_tension_counts_only_if_the_line_causes_that(floater, wind, is_
 @pytest.mark.slow
 def test_the_tower_moment_in_the_barges_storm_is_that_of_openfast():
     """Yaw turns the roll into fore-aft loads. The linear σ is half of OpenFAST's."""
-    scores = read_scores(SCORECARD / "statistics.csv").loc[("barge_5mw_storm", "TwrBsMyt")]
+    scores = read_scores(SCORECARD / "baseline.csv").loc[("barge_5mw/storm", "TwrBsMyt")]
     model, case = scorecard_case("barge_5mw", "storm")
     moment = fowtio.analyse(model, [case])[0].statistics["TwrBsMyt"]
     assert moment.std == pytest.approx(scores["std_openfast"], abs=2 * moment.std_standard_error)
