@@ -96,10 +96,11 @@ def _counted(
     linear = linear.select([name for name in linear.names if name in wanted])
     recorded = wanted.union(*map(components, linear.cross_moments))
 
-    # Large rotations take an operating blade beyond the linear range of its lift. The blades of a
-    # parked rotor stay linear, because steady polars would make them vibrate falsely in stall.
+    # Large rotations take a blade beyond the linear range of its lift. The vibration of a parked
+    # one stays linear, because steady polars would exaggerate it in stall.
     kinds = {effect.kind for effect in effects}
-    with_blades = ROTATION in kinds and result.point.operation.parked is None
+    is_parked = result.point.operation.parked is not None
+    with_blades = ROTATION in kinds and (not is_parked or result.point.wind is not None)
     count = _IN_ROTATIONS if ROTATION in kinds else max(_RECORD_COUNTS[kind] for kind in kinds)
     step = RECORD * result.model.time_scale / _SAMPLES
     progress = ProgressBar("%d of %d nonlinear records", 0, count)
@@ -114,6 +115,7 @@ def _counted(
             seed=seed,
             azimuth=np.full(_SAMPLES, azimuths[number]) if _covers_azimuths(result) else None,
             linear_blades=not with_blades,
+            linear_vibration=is_parked,
             looseness=_LOOSENESS,
         )
         try:

@@ -90,7 +90,8 @@ def _taut_lines(result: LoadCaseResult) -> Iterator[Nonlinearity]:
         return
 
     tensions = result.statistics.select(upper)
-    shortfall = tension_shortfall(mooring, restoring, tensions)
+    is_dynamic = result.response.lines is not None
+    shortfall = tension_shortfall(mooring, restoring, tensions, dynamic=is_dynamic)
     # In operation, a few large offsets can dominate the damage. The linear DEL lacks that if the
     # line causes most of the skewness, rather than the thrust.
     skewness = tensions.skewness * (result.rotor is not None)

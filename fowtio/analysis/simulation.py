@@ -111,6 +111,8 @@ class Realisation:
     linear_blades : bool
         Whether the blade loads are linear in a random wind, up to 2 Hz. This is several times
         faster, and excludes stall. Thrust, torque and controller remain nonlinear.
+    linear_vibration : bool
+        Whether gusts and motions stall the blades of a parked rotor without making them vibrate.
     looseness : float
         Factor on the tolerances of the iteration.
     """
@@ -128,6 +130,7 @@ class Realisation:
     release: Mapping[str, float] | None = None
     lead_in: Mapping[str, np.ndarray] | None = None
     linear_blades: bool = False
+    linear_vibration: bool = False
     looseness: float = 1.0
 
 
@@ -176,7 +179,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     wind = _wind(result, given, record, samples, rng)
     try:
         solved = solve_periodic(
-            _forces(result, wind),
+            _forces(result, given, wind),
             _unknowns(result),
             reindex(point.mean.offset, point.system.dofs, _unknowns(result)),
             record,
@@ -455,7 +458,7 @@ def _last_period(series: np.ndarray, step: float, samples: int) -> tuple[np.ndar
     return step_in_period[order] * step, series[last[order]]
 
 
-def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
+def _forces(result: LoadCaseResult, given: Realisation, wind: RecordedWind) -> list[Force]:
     """Return the forces of a time simulation of a load case.
 
     Forces that exist only as spectra or statistical averages (`_SPECTRAL`) are replaced by their
@@ -489,8 +492,14 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
     # the effects of large rotations are strong enough to change the motion.
     rotations = wind.dofs[3:6]
     angle_variances = reindex(result.response.covariance.diagonal(), system.dofs, rotations)
-    turbine = system.linear_turbine
-    return forces + turbine_residuals(turbine, wind, model, point.operation, angle_variances.max())
+    return forces + turbine_residuals(
+        system.linear_turbine,
+        wind,
+        model,
+        point.operation,
+        angle_variances.max(),
+        linear_vibration=given.linear_vibration,
+    )
 
 
 def _channels(

@@ -683,10 +683,11 @@ def _moorings(operating_points: OperatingPoints) -> list[str]:
 
 def _extremes(item: LoadCaseResult) -> str:
     rotor = " In operation, they come from the rotor's records." if is_simulated(item) else ""
+    counted = " Corrected channels have counted peaks instead." if item.correction else ""
     return (
         f"Expected maximum and minimum in {item.statistics.duration:g} s (Davenport 1964), with"
         " skewness and kurtosis of any slow drift and stiffening moorings (Winterstein 1994)."
-        f"{rotor}"
+        f"{rotor}{counted}"
     )
 
 

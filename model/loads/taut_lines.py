@@ -13,14 +13,17 @@ from model.mooring.system import MooringSystem, mooring_state, tension_names
 
 
 def tension_shortfall(
-    mooring: MooringSystem, restoring: MeanRestoring, tensions: Statistics
+    mooring: MooringSystem, restoring: MeanRestoring, tensions: Statistics, *, dynamic: bool
 ) -> NDArray:
-    """Return by what share (tensions,) expected maxima fall short of the static tensions.
+    """Return by what share (tensions,) expected maxima fall short, because the lines stiffen.
 
     The statistics know the curvature of a tension at the mean position, but not beyond. Each
     catenary is therefore solved at the most probable position of the floater at which its linear
     tension has the expected maximum (the design point of first-order reliability). The share is 1
     if the lines cannot reach the floater there.
+
+    The maximum of a `dynamic` line would hide that shortfall. Its static part is taken instead from
+    the parabola through the static tensions at the mean and at ±σ.
     """
     all_ends = tension_names(len(restoring.tension) // 2)  # the ends B, then the ends A
     ends = [all_ends.index(name) for name in tensions.names]
@@ -37,14 +40,24 @@ def tension_shortfall(
     )
     # The design point of a tension T, n standard deviations above its mean, is
     # x = mean + cov(x, T) n / σ_T.
-    per_covariance = peak_over_std / np.where(std > 0, std, np.inf)
+    one_std = covariance / np.where(std > 0, std, np.inf)[:, None]
+
+    def static_at(multiple: NDArray | float) -> NDArray:
+        """Return the tension of each line at a multiple of its own standard deviation."""
+        state = mooring_state(mooring, restoring.mean + one_std * np.reshape(multiple, (-1, 1)))
+        return np.hstack([state.fairlead_tension, state.anchor_tension])[:, ends].diagonal()
+
     try:
-        state = mooring_state(mooring, restoring.mean + covariance * per_covariance[:, None])
+        included = tensions.maximum
+        if dynamic:
+            below, middle, above = map(static_at, (-1.0, 0.0, 1.0))
+            slope, curvature = (above - below) / 2, above + below - 2 * middle
+            included = middle + slope * peak_over_std + curvature * peak_over_std**2 / 2
+        missing = static_at(peak_over_std) - included
     except ValueError:
         return np.ones(len(ends))
-    # Each line is taken at its own design point.
-    static = np.hstack([state.fairlead_tension, state.anchor_tension])[:, ends].diagonal()
-    return (static - tensions.maximum) / np.where(static > 0, static, np.inf)
+    whole = tensions.maximum + missing
+    return missing / np.where(whole > 0, whole, np.inf)
 
 
 def stiffness_range(mooring: MooringSystem, restoring: MeanRestoring) -> NDArray:

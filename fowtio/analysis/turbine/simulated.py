@@ -13,7 +13,7 @@ from model.dynamics.force import Force
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind_field import WindField, random_field
 from model.turbine.aeroelastic.large_motion import LargeRotations
-from model.turbine.aeroelastic.nonlinear_blades import NonlinearBlades
+from model.turbine.aeroelastic.nonlinear_blades import NonlinearBlades, SaturatingBlades
 from model.turbine.aeroelastic.sampled_wind import WindOfField
 from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.control.in_record import RecordedWind
@@ -67,12 +67,19 @@ def field_bytes(turbine: LinearTurbine, duration: float) -> float:
 
 
 def turbine_residuals(
-    turbine: LinearTurbine, wind: RecordedWind, model: Model, operation: Operation, variance: float
+    turbine: LinearTurbine,
+    wind: RecordedWind,
+    model: Model,
+    operation: Operation,
+    variance: float,
+    *,
+    linear_vibration: bool = False,
 ) -> list[Force]:
     """Return the nonlinear forces that a time simulation adds to the linearised turbine.
 
     These are the loads of the `wind` and the effects of large platform rotations. `variance` is the
-    largest variance among roll, pitch and yaw [rad²].
+    largest variance among roll, pitch and yaw [rad²]. `linear_vibration` selects the
+    `SaturatingBlades` of a parked rotor.
 
     `wind` is itself a force, that of the recorded wind on the linearised turbine. In a wind field,
     `NonlinearBlades` takes its place, unless thrust and torque come from a rotor table or from
@@ -80,7 +87,8 @@ def turbine_residuals(
     """
     forces: list[Force] = [wind]
     if isinstance(wind, WindOfField) and not has_given_hub_loads(model, operation):
-        forces = [NonlinearBlades(wind, in_threads)]
+        blades = SaturatingBlades if linear_vibration else NonlinearBlades
+        forces = [blades(wind, in_threads)]
     if isinstance(on_base := _on_rigid_base(turbine), AeroelasticTurbine):
         # Small rotations give a correction that hardly changes the motion.
         weak = variance < _LARGE_ROTATION**2

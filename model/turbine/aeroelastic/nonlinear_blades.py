@@ -17,7 +17,8 @@ from model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
 from model.turbine.aeroelastic.air_in_time import AirInTime, MapBlocks
 from model.turbine.aeroelastic.sampled_wind import WindOfField
 from model.turbine.control.in_record import WIND_CORRECTION, WIND_STEP
-from model.turbine.structure.kinematics import DRIVETRAIN, GENERATOR
+from model.turbine.structure.blade import BLADE_DOFS
+from model.turbine.structure.kinematics import BLADE_CHANNELS, DRIVETRAIN, GENERATOR
 from model.turbine.structure.loads import LinearLoads
 
 _SEAM = (1.0, 5.0)  # s at full scale from the ends of a record, over which the correction sets in
@@ -190,3 +191,26 @@ class NonlinearBlades(Force, NonlinearForce):
         from_ends = np.minimum(time, record.period - time) / record.time_scale
         weight = np.interp(from_ends, _SEAM, (0.0, 1.0))
         return record.amplitudes(weight * series + (1 - weight) * series.mean())
+
+
+class SaturatingBlades(NonlinearBlades):
+    """Parked or idling blades whose lift saturates in large motions, but which do not vibrate.
+
+    The nonlinear loads are those of gusts and motions on a blade in its mean deflection. The
+    vibration keeps its linear damping, because steady polars would exaggerate it in stall.
+
+    These loads are evaluated once, in the motion that the linear ones give. Further passes would
+    amplify a lightly damped resonance of the floater instead of converging.
+    """
+
+    repeated = False
+
+    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+        """Return the loads of blade 1 in the final motion, whose peaks the stall must cut."""
+        loads, _ = self._nonlinear(motion[:, :-1], motion[:, -1])
+        by_channel = zip(self.names, loads.T[len(self.turbine.dofs) :], strict=True)
+        return {name: values for name, values in by_channel if name.startswith(BLADE_CHANNELS)}
+
+    def _nonlinear(self, motion: NDArray, correction: NDArray) -> tuple[NDArray, NDArray]:
+        is_vibration = np.outer(self.record.omega > 0, np.isin(self.turbine.dofs, BLADE_DOFS))
+        return super()._nonlinear(np.where(is_vibration, 0.0, motion), correction)

@@ -235,6 +235,10 @@ class ResidualOnHull(Force, NonlinearForce):
         forces, channels = np.hsplit(loads, [len(self.motion_transformation)])
         return np.hstack([forces @ self.motion_transformation, channels])
 
+    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+        """See `NonlinearForce.final_channels`."""
+        return self.force.final_channels(motion @ self.motion_transformation.T)
+
     def change_at(self, instants: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
         """Return the change (instants, dofs) of the residual; see `NonlinearForce.change_at`."""
         to_base = self.motion_transformation

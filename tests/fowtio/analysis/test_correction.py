@@ -9,12 +9,14 @@ import pytest
 
 import fowtio
 from fowtio.analysis import correction
+from fowtio.analysis.linear_range import TAUT, nonlinearities
 from fowtio.cache import without_reuse
 from fowtio.errors import ModelError
 from fowtio.results import tables
 from fowtio.results.report.run import run_document
+from fowtio.study.design_physics import with_mooring_physics
 from model.loads.resultants import OFFSET
-from validation.tools.scorecard.score import read_scores
+from validation.tools.scorecard.paired import hours_of_openfast
 
 SCORECARD = Path(__file__).parents[3] / "validation" / "scorecard"
 
@@ -40,6 +42,14 @@ def test_the_linear_result_alone_has_a_warning(taut):
     (alert,) = (alert for alert in taut.alerts if alert.code == "taut_line")
     assert alert.severity == "warning"
     assert "T[1]" in alert.channels
+
+
+def test_line_dynamics_do_not_hide_a_taut_line(taut):
+    """Six hours of nonlinear records give 9.45 ± 0.31 MN, and the linear model 7.74 MN."""
+    model, _ = with_mooring_physics(taut.model)
+    (result,) = fowtio.analyse(model, taut.cases, taut.settings)
+    (effect,) = (effect for effect in nonlinearities(result) if effect.kind == TAUT)
+    assert effect.size == pytest.approx(1 - result.largest["T[1]"] / 9.45e6, abs=0.05)
 
 
 def test_an_ordinary_load_case_needs_no_record(taut, monkeypatch):
@@ -167,12 +177,20 @@ def test_a_skewed_tension_counts_only_if_the_line_causes_that(floater, wind, is_
 
 
 @pytest.mark.slow
-def test_the_tower_moment_in_the_barges_storm_is_that_of_openfast():
-    """Yaw turns the roll into fore-aft loads. The linear σ is half of OpenFAST's."""
-    scores = read_scores(SCORECARD / "baseline.csv").loc[("barge_5mw/storm", "TwrBsMyt")]
+def test_the_barges_storm_has_the_loads_of_openfast():
+    """Yaw turns the roll into fore-aft loads, and the roll stalls the feathered blades.
+
+    The linear σ of the tower's moment is half of OpenFAST's, and the blade's DEL a third too large.
+    """
     model, case = scorecard_case("barge_5mw", "storm")
-    moment = fowtio.analyse(model, [case])[0].statistics["TwrBsMyt"]
-    assert moment.std == pytest.approx(scores["std_openfast"], abs=2 * moment.std_standard_error)
+    openfast, _ = hours_of_openfast(model.source.study, case)
+    statistics = fowtio.analyse(model, [case])[0].statistics
+    tower, blade = statistics["TwrBsMyt"], statistics["RootMyb1"]
+    expected = openfast.loc["TwrBsMyt", "std"]
+    assert tower.std == pytest.approx(expected, abs=2 * tower.std_standard_error)
+    actual = blade.std, blade.equivalent_range, blade.expected_maximum
+    expected = openfast.loc["RootMyb1", ["std", "del", "maximum"]].tolist()
+    assert actual == pytest.approx(expected, rel=0.1)
 
 
 @pytest.mark.slow

@@ -218,7 +218,7 @@ def test_a_storm_has_its_variances_and_dels_with_a_linear_turbine(monkeypatch):
     """Both have linear blade loads, small rotations and a steady speed; only extremes may miss."""
     quadratic_forces = turbulence.quadratic_forces
     monkeypatch.setattr(turbulence, "quadratic_forces", lambda loads: 0 * quadratic_forces(loads))
-    monkeypatch.setattr(simulation, "turbine_residuals", lambda turbine, wind, *_: [wind])
+    monkeypatch.setattr(simulation, "turbine_residuals", lambda turbine, wind, *_, **__: [wind])
     storm = analysed("storm")
     s, time = storm.statistics, np.arange(0.0, 3600.0, 0.1)
     turned = s.select(["RotSpeed"]).mean * time

@@ -18,9 +18,11 @@ from fowtio.report.document import Bullets, Document
 from fowtio.report.folder import write_document
 from fowtio.report.terminal import print_document, progress_line
 from fowtio.study.study_file import load
+from validation.tools.scorecard.accuracy import HOURS_OF_OPENFAST
 from validation.tools.scorecard.blind import blind_cases, make_reference, score_predictions, store
 from validation.tools.scorecard.draw import FLOATERS, study_text
 from validation.tools.scorecard.paired import (
+    hours_of_openfast,
     make_record,
     paired_cases,
     paired_field,
@@ -175,11 +177,14 @@ def statistics(
     stored = read_scores(FOLDER / "statistics.csv")
     out, scores = output_folder(out, "statistics"), {}
     for name, study, case in paired_cases(out, only):
-        if name not in stored.index and not (only and hours):
+        if name not in (*stored.index.unique("case"), *HOURS_OF_OPENFAST) and not (only and hours):
             continue
         print(name, flush=True)
         try:
-            if hours:
+            if name in HOURS_OF_OPENFAST:
+                study = load(FOLDER / study.path.parent.name / STUDY)  # the deck of those runs
+                reference, length = hours_of_openfast(study, case)
+            elif hours:
                 reference, length = simulated_hours(name, study, case, hours), hours
             else:
                 reference, length = stored_reference(stored.loc[name]), stored.loc[name, "hours"]

@@ -6,7 +6,8 @@ The records of OpenFAST are short, so a direct comparison mostly measures their 
 
 The first ratio comes from hours of `simulate`. The second comes from one record in the same waves
 and wind, and so has no sampling error of its own. A study of linearisation files has the further
-factor of its `run` over that of the deck.
+factor of its `run` over that of the deck. Where `simulate` does not converge for hours, OpenFAST
+itself has simulated them, and the first ratio is the whole.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from fowtio.alerts import WARNING_EFFECT, with_count
 from fowtio.report.table import Table, columns
 from model import catalogue
 
+HOURS_OF_OPENFAST = ("barge_5mw_storm",)
 LIMITS = (5.0, 10.0)  # per cent
 LARGE_ERROR = 20.0  # per cent; beyond its sampling error, a larger one needs a warning
 _RESAMPLES = 10_000  # of the bootstrap
@@ -49,7 +51,9 @@ def design_errors(
     """
     paired, statistics = design_channels(paired).align(statistics, join="inner", axis=0)
     is_maximum = statistics[f"maximum_{side}"] >= -statistics[f"minimum_{side}"]
-    of_deck = _ratios(statistics, is_maximum) * _ratios(paired, is_maximum)
+    of_simulate = _ratios(paired, is_maximum)
+    of_simulate[of_simulate.index.isin(HOURS_OF_OPENFAST, level="case")] = 1.0
+    of_deck = _ratios(statistics, is_maximum) * of_simulate
 
     ratios = {_DECK: of_deck}
     for kind, suffix in ((_WITH_BLADES, "_files_blades/"), (_WITHOUT_BLADES, "_files/")):

@@ -69,7 +69,7 @@ _LINE_STEP = TIME_STEP / 8  # an axial wave crosses a fifth of a segment in this
 _MIN_STRIP = 3.0  # m; WindCrete's own strips of 0.5 m take most of the time of its runs
 _MOORDYN = 3  # CompMooring
 _COMPARED = (20.0, 100.0)  # s; the part of a run that is repeated with a finer discretisation
-_HOURS = 3  # of `simulate`
+_HOURS = 12  # of `simulate`
 
 
 def blind_cases(folder: Path, only: str = "") -> Iterator[tuple[str, Study, LoadCase]]:

@@ -38,7 +38,12 @@ from validation.tools.scorecard.records import (
     run_until_settled,
     write_record,
 )
-from validation.tools.scorecard.references import join_seeds, pooled_statistics, reduce_record
+from validation.tools.scorecard.references import (
+    join_seeds,
+    pooled_statistics,
+    read_reference,
+    reduce_record,
+)
 from validation.tools.scorecard.report import FOLDER
 from validation.tools.scorecard.score import STUDY, predicted, score_channels
 from validation.tools.scorecard.simulate import OUTPUT_STEP, reference_plan
@@ -171,6 +176,12 @@ def simulated_hours(name: str, study: Study, case: LoadCase, hours: int) -> pd.D
         series = simulated_series(result, HOUR, OUTPUT_STEP, seed)
         records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
     return pooled_statistics(join_seeds(records), HOUR)
+
+
+def hours_of_openfast(study: Study, case: LoadCase) -> tuple[pd.DataFrame, float]:
+    """Return the `pooled_statistics` of the stored reference of a load case, and its hours."""
+    stored = read_reference(study, case)
+    return pooled_statistics(stored, HOUR), stored.seed.size * stored.attrs["duration_s"] / HOUR
 
 
 def score_run(study: Study, case: LoadCase, reference: pd.DataFrame) -> pd.DataFrame:

@@ -85,6 +85,7 @@ def generated_pages(root: Path) -> dict[str, str]:
     if simulated != of_both:
         of_both += f", against stored results of `fowtio simulate` from {simulated}"
     misses = markdown(accuracy.largest_misses(errors, statistics))
+    of_simulate = statistics.drop(list(accuracy.HOURS_OF_OPENFAST), level="case")
     statement = f"{tables.headline(scores)}\n\n{tables.CRITERION}"
     pooled, peaks = (
         with_version(text, of_both) for text in _pooled(root, (scores, paired, statistics))
@@ -99,7 +100,7 @@ def generated_pages(root: Path) -> dict[str, str]:
         "statement": with_version(statement),
         "public": with_version(tables.headline(public)),
         "paired": with_version(tables.simulation_headline(paired), versions["paired"]),
-        "statistics": with_version(tables.simulation_headline(statistics), of_both),
+        "statistics": with_version(tables.simulation_headline(of_simulate), of_both),
     }
     pages = {_PAGE: _with_blocks(root / _PAGE, blocks)}
     pages["README.md"] = _with_blocks(root / "README.md", {"pooled": pooled})
