@@ -3,39 +3,65 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import NamedTuple
 
 from model.dynamics.rigid_body import RigidBody, joined
 
-INPUT_PATHS = {
-    "PtfmMass": "platform.mass",
-    "PtfmCM": "platform.centre",
-    **{f"PtfmCM{axis}t": f"platform.centre.{k}" for k, axis in enumerate("xyz")},
-    "PtfmIner": "platform.inertia",
-    **{f"Ptfm{axis}Iner": f"platform.inertia.{k}.{k}" for k, axis in enumerate("RPY")},
-    "NacMass": "nacelle.mass",
-    **{f"NacCM{axis}n": f"nacelle.centre.{k}" for k, axis in enumerate("xyz")},
-    "HubMass": "rotor.hub_mass",
-    "HubIner": "rotor.hub_inertia",
-    "GenIner": "drivetrain.generator_inertia",
-    "DTTorSpr": "drivetrain.stiffness",
-    "DTTorDmp": "drivetrain.damping",
-    "TMassDen": "tower.mass_density",
-    "TwFAStif": "tower.stiffness_fa",
-    "TwSSStif": "tower.stiffness_ss",
-    "YawSpr": "yaw_bearing.stiffness",
-    "YawDamp": "yaw_bearing.damping",
-    "AddF0": "additional.force",
-    "AddCLin": "additional.stiffness",
-    "AddBLin": "additional.damping",
-    "AddBQuad": "quadratic_damping",
-    "UnstrLen": "mooring.length",
-    "EA": "mooring.axial_stiffness",
-    "MassDen": "mooring.mass_per_length",
-    "MassDenInAir": "mooring.mass_per_length",
-    "Diam": "mooring.diameter",
-    "AirDens": "air_density",
-    "PLExp": "shear",
+
+class Input(NamedTuple):
+    """The dotted attributes of a value of the model, its SI unit, and what it is."""
+
+    path: str
+    unit: str
+    meaning: str
+
+
+def _components(pattern: str, axes: str, path: str, unit: str, meaning: str) -> dict[str, Input]:
+    """Return three inputs; the texts have the fields `axis` and its index `k`."""
+    return {
+        pattern.format(axis=axis): Input(path.format(k=k), unit, meaning.format(axis=axis))
+        for k, axis in enumerate(axes)
+    }
+
+
+# A name of the files is offered only where their unit is that of the model.
+INPUTS = {
+    "PtfmMass": Input("platform.mass", "kg", "mass of the platform"),
+    "PtfmCM": Input("platform.centre", "m", "its centre of mass"),
+    **_components("PtfmCM{axis}t", "xyz", "platform.centre.{k}", "m", "{axis} of that centre"),
+    "PtfmIner": Input("platform.inertia", "kg m^2", "its inertia about that centre"),
+    "PtfmRIner": Input("platform.inertia.0.0", "kg m^2", "its inertia in roll"),
+    "PtfmPIner": Input("platform.inertia.1.1", "kg m^2", "its inertia in pitch"),
+    "PtfmYIner": Input("platform.inertia.2.2", "kg m^2", "its inertia in yaw"),
+    "PtfmVol0": Input("hydro.volume", "m^3", "displaced volume; it changes only the buoyancy"),
+    "NacMass": Input("nacelle.mass", "kg", "mass of the nacelle"),
+    **_components("NacCM{axis}n", "xyz", "nacelle.centre.{k}", "m", "{axis} of its centre"),
+    "HubMass": Input("rotor.hub_mass", "kg", "mass of the hub"),
+    "HubIner": Input("rotor.hub_inertia", "kg m^2", "inertia of the hub about the shaft"),
+    "GenIner": Input("drivetrain.generator_inertia", "kg m^2", "inertia of the generator"),
+    "DTTorSpr": Input("drivetrain.stiffness", "N m/rad", "stiffness of the drivetrain"),
+    "DTTorDmp": Input("drivetrain.damping", "N m s/rad", "damping of the drivetrain"),
+    "TMassDen": Input("tower.mass_density", "kg/m", "mass of the tower, by station"),
+    "TwFAStif": Input("tower.stiffness_fa", "N m^2", "its fore-aft stiffness"),
+    "TwSSStif": Input("tower.stiffness_ss", "N m^2", "its side-side stiffness"),
+    "FlpStff": Input("blade.stiffness_flap", "N m^2", "flapwise stiffness of the blades"),
+    "EdgStff": Input("blade.stiffness_edge", "N m^2", "their edgewise stiffness"),
+    "YawSpr": Input("yaw_bearing.stiffness", "N m/rad", "stiffness of the yaw bearing"),
+    "YawDamp": Input("yaw_bearing.damping", "N m s/rad", "damping of the yaw bearing"),
+    "AddF0": Input("additional.force", "N, N m", "additional force on the platform"),
+    "AddCLin": Input("additional.stiffness", "N/m, N, N m", "additional stiffness"),
+    "AddBLin": Input("additional.damping", "N s/m, N s, N m s", "additional linear damping"),
+    "AddBQuad": Input("quadratic_damping", "N s^2/m^2, N m s^2", "additional quadratic damping"),
+    "UnstrLen": Input("mooring.length", "m", "unstretched length, by mooring line"),
+    "EA": Input("mooring.axial_stiffness", "N", "axial stiffness, by line"),
+    "MassDen": Input("mooring.mass_per_length", "kg/m", "mass in air, by line"),
+    "MassDenInAir": Input("mooring.mass_per_length", "kg/m", "the same, as MAP++ calls it"),
+    "Diam": Input("mooring.diameter", "m", "diameter of equal volume, by line"),
+    "CB": Input("mooring.seabed_friction", "-", "friction on the seabed, by line"),
+    "AirDens": Input("air_density", "kg/m^3", "density of the air"),
+    "PLExp": Input("shear", "-", "exponent of the wind profile, unless a load case gives one"),
 }
+INPUT_PATHS = {name: item.path for name, item in INPUTS.items()}
 _BY_LOWER_CASE = {name.lower(): path for name, path in INPUT_PATHS.items()}
 
 

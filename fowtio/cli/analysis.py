@@ -12,6 +12,7 @@ from fowtio.cli.options import (
     OUT,
     PDF,
     WIND_SPEEDS,
+    WITH_INPUTS,
     examples,
     folder_option,
     number_list,
@@ -29,6 +30,7 @@ app = typer.Typer()
         "run my_study/oc4.fowt",
         "run main.fst -o results/first",
         "run small.fowt large.fowt",
+        "run my_study/oc4.fowt --sensitivities",
         "run my_study/oc4.fowt --explore",
     )
 )
@@ -46,6 +48,10 @@ def run(
     sheets: Annotated[
         bool, typer.Option("--sheets", help="add RAOs and spectra to the workbook")
     ] = False,
+    with_inputs: WITH_INPUTS = False,
+    sensitivities: Annotated[
+        bool, typer.Option("--sensitivities", help="rank the inputs by their effect")
+    ] = False,
     explore: Annotated[
         bool, typer.Option("--explore", help="write only the interactive page, with all sliders")
     ] = False,
@@ -58,7 +64,7 @@ def run(
     With --explore, the command writes explorer.html for one or two studies. This page has sliders
     for sea state and wind, and every slider position is a solved load case.
     """
-    from fowtio.results.batch import run_studies
+    from fowtio.results.batch import RunOptions, run_studies
     from fowtio.results.explorer.page import write_explorer
     from fowtio.study.building.operating_points import assemble_study
     from fowtio.study.study_file import load
@@ -66,8 +72,18 @@ def run(
     if not figures:
         refuse_options(context, "pdf", "--no-figures writes no report")
     if not explore:
-        return run_studies(cases, out, figures=figures, images=images, sheets=sheets, pdf=pdf)
-    refuse_options(context, "figures images sheets pdf", "--explore writes no report")
+        options = RunOptions(
+            figures=figures,
+            images=images,
+            sheets=sheets,
+            pdf=pdf,
+            with_inputs=with_inputs,
+            sensitivities=sensitivities,
+        )
+        return run_studies(cases, out, options)
+    refuse_options(
+        context, "figures images sheets pdf with_inputs sensitivities", "--explore writes no report"
+    )
     if len(cases) > 2:
         raise typer.BadParameter("--explore shows one study or two")
     folder = output_folder(out, "_and_".join(case.stem for case in cases))

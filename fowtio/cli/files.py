@@ -198,7 +198,7 @@ def init(
 
 
 @app.command(
-    cls=in_groups({"Decks": "inputs", "Hydrodynamic coefficients": _OF_COEFFICIENTS}),
+    cls=in_groups({"Decks": "inputs parameters", "Hydrodynamic coefficients": _OF_COEFFICIENTS}),
     epilog=examples("check my_study/oc4.fowt", "check main.fst --inputs", "check main.outb"),
 )
 @presented
@@ -206,6 +206,9 @@ def check(
     path: Annotated[Path, typer.Argument(help="study, deck or any supported file")],
     inputs: Annotated[
         bool, typer.Option("--inputs", help="list every input of a deck with its status and effect")
+    ] = False,
+    parameters: Annotated[
+        bool, typer.Option("--parameters", help="list the names that VARIANTS and with_value take")
     ] = False,
     body: Body = None,
     point: Reference = None,
@@ -226,6 +229,8 @@ def check(
     For other files, it lists format, contents and problems.
     """
     from fowtio.results.report.check_and_modes import check_document
+    from fowtio.results.report.parameters import parameters_document
+    from fowtio.study.building.model import build
     from fowtio.study.building.operating_points import check_study
     from fowtio.study.study_file import load
 
@@ -233,13 +238,16 @@ def check(
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         if options:
             raise typer.BadParameter("these options are for single files; a study has its own")
+        if parameters:
+            return parameters_document(build(load(path)))
         if (study := load(path)).farm is not None and not inputs:
             from fowtio.results.report.farm import farm_model_document
 
             return farm_model_document(study)
         return check_document(check_study(study), inputs)
-    if inputs:
-        raise typer.BadParameter("it needs a study (.fowt) or a deck (.fst)", param_hint="--inputs")
+    if inputs or parameters:
+        hint = "--inputs" if inputs else "--parameters"
+        raise typer.BadParameter("it needs a study (.fowt) or a deck (.fst)", param_hint=hint)
     from fowtio.cli.inspection import inspection_document
 
     return inspection_document(path, **options)

@@ -14,6 +14,7 @@ from fowtio.cli.options import (
     IMAGES,
     OUT,
     PDF,
+    WITH_INPUTS,
     examples,
     folder_option,
     in_groups,
@@ -165,6 +166,7 @@ def loads(
     figures: FIGURES = True,
     images: IMAGES = False,
     pdf: PDF = False,
+    with_inputs: WITH_INPUTS = False,
     out: Annotated[Path | None, folder_option("results/NAME_loads")] = None,
     # Further options of tables and records
     wind_speed: _NUMBER = None,
@@ -218,7 +220,6 @@ def loads(
     """
 
     from fowtio.alerts import FAILED
-    from fowtio.formats.recording import recording
     from fowtio.lifetime.design_cases import BinWidths
     from fowtio.lifetime.fatigue.settings import FatigueSettings
     from fowtio.lifetime.handover import hand_over, with_handover
@@ -270,22 +271,20 @@ def loads(
     given = {name: value for name, value in options.items() if value is not None}
     settings = FatigueSettings(**given, broken_lines=broken_lines, as_is=as_is)
 
-    with recording() as record:  # the study and the tables can name further files
-        model = build(load(case))
-        site_data = None if site is None else load_site(site)
-        table_cases = read_cases(
-            cases or [],
-            model.structure.hub_height,
-            weibull=weibull,
-            wind_speed=wind_speed,
-            turbulence=turbulence,
-            cut_in=cut_in,
-            cut_out=cut_out,
-            wind_height=wind_height,
-            shear=shear,
-            x_bearing=x_bearing,
-        )
-    files = [path for path in (*record.files, strength) if path and path.is_file()]
+    model = build(load(case))
+    site_data = None if site is None else load_site(site)
+    table_cases = read_cases(
+        cases or [],
+        model.structure.hub_height,
+        weibull=weibull,
+        wind_speed=wind_speed,
+        turbulence=turbulence,
+        cut_in=cut_in,
+        cut_out=cut_out,
+        wind_height=wind_height,
+        shear=shear,
+        x_bearing=x_bearing,
+    )
     design_cases = (dlc or "").replace(",", " ").split()
     load_cases = chosen_cases(
         model, site_data, table_cases, design_cases, bins and BinWidths(*bins), return_period
@@ -317,12 +316,14 @@ def loads(
             return_period=return_period,
             work=work,
         )
-        document = fatigue_document(lifetime, files)
+        document = fatigue_document(lifetime)
         document = with_handover(document, hand_over(lifetime, work), folder)
 
     # Without any requirement of the user, the command only computes loads and checks nothing.
     if lifetime.verdict.result == FAILED and lifetime.settings.has_requirement:
         document = replace(document, passed=False)
-    document = write_document(document, folder, figures=figures, images=images, pdf=pdf)
+    document = write_document(
+        document, folder, figures=figures, images=images, pdf=pdf, with_inputs=with_inputs
+    )
     remove_files(unfinished, "?" * 32 + ".npz")  # partial results, named by their input keys
     return document

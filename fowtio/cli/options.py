@@ -1,5 +1,6 @@
 """Arguments and presentation that the commands share."""
 
+import os
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext
 from inspect import Signature, signature
@@ -10,12 +11,15 @@ from typing import Annotated, Any
 import typer
 from typer.core import TyperCommand
 
+from fowtio.formats.file_log import logged_command
 from fowtio.progress import traced
 from fowtio.report.document import Document
 from fowtio.report.serialise import to_json
 from fowtio.report.terminal import print_document, progress_line
 
 EXIT_INPUT, EXIT_CHECK, EXIT_INTERRUPTED, EXIT_TERMINATED = 1, 3, 130, 143
+# The address of a cluster is private, and the others change no file.
+_OF_PRESENTATION = ("json", "details", "quiet", "verbose", "with_inputs", "jobs", "dask")
 
 
 def examples(*lines: str) -> str:
@@ -94,6 +98,9 @@ IMAGES = Annotated[
 PDF = Annotated[
     bool, typer.Option("--pdf", help="also print the report, with Chromium, Chrome or Edge")
 ]
+WITH_INPUTS = Annotated[
+    bool, typer.Option("--with-inputs", help="also copy the input files, to repeat the results")
+]
 JSON = Annotated[bool, typer.Option("--json", help="print one JSON document and nothing else")]
 DECK_LIBRARIES = Annotated[
     bool,
@@ -115,15 +122,24 @@ def presented(function: Callable[..., Document]) -> Callable[..., None]:
     prints the document and sets the exit status.
     """
 
+    takes_context = "context" in signature(function).parameters
+
     def command(
         *,
+        context: typer.Context,
         json: JSON = False,
         details: DETAILS = False,
         quiet: QUIET = False,
         verbose: VERBOSE = False,
         **arguments: object,
     ) -> None:
-        with progress_line(quiet or json), traced() if verbose else nullcontext():
+        if takes_context:
+            arguments["context"] = context
+        with (
+            progress_line(quiet or json),
+            traced() if verbose else nullcontext(),
+            logged_command(_repeating_words(context)),
+        ):
             document = function(**arguments)
         if json:
             print(to_json(document))
@@ -137,10 +153,45 @@ def presented(function: Callable[..., Document]) -> Callable[..., None]:
     # Typer reads the options from the signature: those of `function`, and then those of `command`
     # without **arguments.
     *shared, _ = signature(command).parameters.values()
-    vars(command)["__signature__"] = Signature([*signature(function).parameters.values(), *shared])
+    own = [p for p in signature(function).parameters.values() if p.name != "context"]
+    vars(command)["__signature__"] = Signature([*own, *shared])
     command.__name__, command.__doc__ = function.__name__, function.__doc__
     command.__annotations__ |= function.__annotations__
     return command
+
+
+def _repeating_words(context: typer.Context) -> list[str | Path]:
+    """Return the command line with its files as paths, and without what changes no result."""
+    arguments: list[str | Path] = []
+    options: list[str | Path] = []
+    for parameter in context.command.params:
+        if not _is_given(context, parameter.name) or parameter.name in _OF_PRESENTATION:
+            continue
+        value = context.params[parameter.name]
+        if parameter.param_type_name == "argument":
+            arguments += _words(value)
+        elif parameter.name == "out":
+            options += ["-o", Path(value).name if Path(value).suffix == ".fmu" else "results"]
+        elif isinstance(value, bool):
+            options.append((parameter.opts if value else parameter.secondary_opts)[0])
+        else:
+            for item in value if parameter.multiple else [value]:
+                options += [parameter.opts[0], *_words(item)]
+    return ["fowtio", context.info_name or "", *arguments, *options]
+
+
+def _words(value: object) -> list[str | Path]:
+    """Return the words of the value of a parameter; those that name files become paths."""
+    if isinstance(value, tuple | list):
+        return [word for item in value for word in _words(item)]
+    word = f"{value:.15g}" if isinstance(value, float) else str(value)
+    is_path = isinstance(value, str | Path) and os.path.exists(word)
+    return [Path(word).absolute() if is_path else word]
+
+
+def _is_given(context: typer.Context, name: str) -> bool:
+    source = context.get_parameter_source(name)
+    return source is not None and source.name == "COMMANDLINE"
 
 
 def refuse_options(context: typer.Context, names: str, reason: str) -> None:
@@ -150,7 +201,5 @@ def refuse_options(context: typer.Context, names: str, reason: str) -> None:
     for the options that the chosen job would ignore.
     """
     for parameter in context.command.params:
-        if parameter.name in names.split():
-            source = context.get_parameter_source(parameter.name)
-            if source is not None and source.name == "COMMANDLINE":
-                raise typer.BadParameter(reason, param_hint=parameter.opts[0])
+        if parameter.name in names.split() and _is_given(context, parameter.name):
+            raise typer.BadParameter(reason, param_hint=parameter.opts[0])

@@ -79,9 +79,7 @@ def compare(
         return write(replace(validation_document(validation), passed=True))
 
     comparison = compare(sources, case=case, discard=discard)
-    option_values = {"case": case, "discard": discard}
-    options = [f"--{name}={value}" for name, value in option_values.items() if value is not None]
-    return write(comparison_document(comparison, options))
+    return write(comparison_document(comparison))
 
 
 @app.command(

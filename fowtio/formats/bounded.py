@@ -15,6 +15,7 @@ from typing import Any
 from zipfile import ZipFile
 
 from fowtio.errors import FormatError
+from fowtio.formats.file_log import note_opened
 from fowtio.formats.format import read_head
 from fowtio.lazy import h5py, openpyxl, xr, yaml
 
@@ -110,6 +111,7 @@ def _require_bounded_yaml(path: Path, events: Iterator[Any]) -> None:
 def open_workbook(path: Path) -> Iterator[Any]:
     """Open a workbook of openpyxl for reading; any fault in the block raises FormatError."""
     with _unreadable(path, "a readable workbook"):
+        note_opened(path)
         with ZipFile(path) as archive:
             _require_size(path, sum(member.file_size for member in archive.infolist()))
         with closing(openpyxl.load_workbook(path, read_only=True, data_only=True)) as book:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import FormatError
+from fowtio.formats.file_log import note_opened
 from fowtio.formats.text import decoded, split_lines
 from model.reuse import shared_results
 
@@ -123,6 +124,7 @@ def read_head(path: Path) -> bytes:
     if not path.is_file():
         return b""
     try:
+        note_opened(path)
         with path.open("rb") as stream:
             return stream.read(65536)
     except OSError as error:

@@ -24,13 +24,10 @@ class Recording:
         Line number and column index of each value; the index of a named value is 0.
     names : dict of dict
         By line number, the names that a reader gave to the values from their position.
-    files : list of Path
-        The files that were opened, in this order.
     """
 
     taken: dict[Path, set[tuple[int, int]]] = field(default_factory=lambda: defaultdict(set))
     names: dict[Path, dict[int, Sequence[str]]] = field(default_factory=lambda: defaultdict(dict))
-    files: list[Path] = field(default_factory=list)
 
 
 _CURRENT: ContextVar[Recording | None] = ContextVar("recording", default=None)
@@ -44,12 +41,6 @@ def recording() -> Iterator[Recording]:
         yield record
     finally:
         _CURRENT.reset(token)
-
-
-def note_file(path: Path) -> None:
-    """Enter a file in the current record, if there is one."""
-    if record := _CURRENT.get():
-        record.files.append(path.absolute())
 
 
 def take(path: Path, line: int, column: int = 0) -> None:

@@ -15,7 +15,7 @@ import charset_normalizer
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.recording import note_file
+from fowtio.formats.file_log import note_named, note_parsed
 from model.reuse import shared_results
 
 # No quantity of an input file is larger in SI units; products of a few remain finite.
@@ -38,15 +38,16 @@ def read_bytes(path: str | Path) -> bytes:
         The file is missing or cannot be opened.
     """
     path = Path(path)
-    note_file(path)
     if path.exists() and not (path.is_file() or path.is_dir()):  # it may never end
         raise FormatError(path, expected="a regular file", found="a device or a pipe")
     try:
-        return path.read_bytes()
+        content = path.read_bytes()
     except FileNotFoundError:
         raise FormatError(path, hint="The file does not exist; check its name and folder") from None
     except OSError as error:
         raise FormatError(path, found=str(error), expected="a readable file") from None
+    note_parsed(path, content)
+    return content
 
 
 @dataclass(frozen=True)
@@ -131,6 +132,11 @@ def _plain(path: Path) -> Path:
     return plain if plain.exists() and path.exists() and plain.samefile(path) else path
 
 
+def _named(paths: Sequence[Path]) -> tuple[Path, ...]:
+    note_named(plain := tuple(map(_plain, paths)))
+    return plain
+
+
 def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
     """Files and folders that a name or pattern in an input file refers to.
 
@@ -154,7 +160,7 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
         return ()
     whole = root / relative
     if whole.exists():
-        return (_plain(whole),)
+        return _named([whole])
 
     if sum(map(glob.has_magic, relative.split("/"))) > MAX_WILDCARDS:
         expected = f"wildcards in at most {MAX_WILDCARDS} parts of a path"
@@ -164,7 +170,7 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
     any_case = re.sub(r"[a-zA-Z]", lambda m: f"[{m[0].lower()}{m[0].upper()}]", relative)
     for pattern in (relative,) if "[" in relative else (relative, any_case):
         if paths := sorted(root.glob(pattern), key=_numeric_order):
-            return tuple(map(_plain, paths))
+            return _named(paths)
     return ()
 
 

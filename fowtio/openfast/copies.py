@@ -8,17 +8,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from fowtio.atomic import copy_path, path_inside, write_file
-from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.understood import understood_files
+from fowtio.formats.file_log import logged_files
 from fowtio.formats.format import read_head
-from fowtio.formats.openfast.discon import is_rotor_table
 from fowtio.formats.openfast.edit import with_paths
-from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.syntax import included_files
-from fowtio.formats.recording import recording
+from fowtio.formats.openfast.native import LIBRARY_SUFFIXES
 from fowtio.formats.text import read_text
-
-_LIBRARIES = (".so", ".dll", ".dylib")
 
 
 def copy_deck(deck: Deck, of_model: Iterable[Path], folder: Path) -> Path:
@@ -31,38 +27,11 @@ def copy_deck(deck: Deck, of_model: Iterable[Path], folder: Path) -> Path:
     copier = Copier(folder, inputs)
     primary = copier.copied(deck.path)
     # These are named without quotes, or by a path on another computer.
-    with recording() as record:
+    with logged_files() as log:
         read_deck(deck.path)
-    for file in (*record.files, *deck.files):
+    for file in (*log.parsed, *deck.files):
         copier.copied(file)
     return folder / primary
-
-
-def understood_files(deck: Deck, servodyn: Path | None, others: Iterable[Path] = ()) -> set[Path]:
-    """Return the files of a deck that fowtio's readers accept as its inputs.
-
-    They are those of the turbine, and any `others` that have been read.
-    """
-    doubtful: list[Path | None] = []  # files that were opened or named, but not understood
-    with recording() as record:
-        read_deck(deck.path, floater=False)
-        try:
-            deck.read_aerodynamics()
-        except FormatError as error:
-            doubtful.append(error.path)
-
-    if (discon := deck.library_controller) is None:
-        doubtful.append(servodyn and read_input(servodyn).optional_file("DLL_InFile"))
-    elif discon.performance_file and not is_rotor_table(discon.performance_file):
-        doubtful.append(discon.performance_file)
-    # Any text can be included after the last input, so only the folder shows whose file it is.
-    files = [*record.files, *others]
-    for file in files:
-        folder = file.resolve().parent
-        doubtful += [p for p in included_files(file) if not p.resolve().is_relative_to(folder)]
-
-    opened = {path.resolve() for path in (*files, *deck.files)}
-    return opened - {Path(path).resolve() for path in doubtful if path}
 
 
 @dataclass(frozen=True, eq=False)
@@ -95,7 +64,7 @@ class Copier:
             return self._copied_stem(path)
         is_input = self.inputs is None or source in self.inputs or source in self.names
         is_converted = self.scratch is not None and source.is_relative_to(self.scratch.resolve())
-        if path.suffix.lower() in _LIBRARIES or not (
+        if path.suffix.lower() in LIBRARY_SUFFIXES or not (
             is_input or is_converted or _is_outline(source)
         ):
             return source.as_posix()

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from fowtio.alerts import Alert, Verdict
 from fowtio.errors import FowtioError
+from fowtio.report.provenance import Provenance
 from fowtio.report.table import Table
 
 if TYPE_CHECKING:
@@ -131,7 +132,7 @@ class Card:
 
 @dataclass(frozen=True, kw_only=True)
 class Cover:
-    """The first page of a report, and the provenance for its appendix.
+    """The first page of a report.
 
     Attributes
     ----------
@@ -145,11 +146,7 @@ class Cover:
         The cover is printed as a page of its own, and errors and warnings follow it.
     for_client : bool
         The printed report omits what concerns only the analyst: the notes, and the remedies of
-        alerts. Every input file has its own checksum.
-    inputs : sequence of Path
-        Input files, the study file first; they are listed with their SHA-256.
-    command : str
-        Command line that repeats the analysis.
+        alerts.
     """
 
     kind: str
@@ -162,8 +159,6 @@ class Cover:
     tables: Sequence[Block] = ()
     one_page: bool = False
     for_client: bool = False
-    inputs: Sequence[Path] = ()
-    command: str = ""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -188,6 +183,8 @@ class Document:
         File names without suffix of the report, and of the workbook if that differs.
     cover : Cover or None
         No report is written without it.
+    provenance : Provenance
+        For the report's appendix and the workbook. `write_document` adds the running command.
     drawings : callable
         Called only when figures are written.
     attachments : mapping
@@ -216,6 +213,7 @@ class Document:
     name: str = "report"
     workbook: str = ""
     cover: Cover | None = None
+    provenance: Provenance = field(default_factory=Provenance)
     sections: Sequence[Section] = ()
     sheets: Sequence[Sheet] = ()
     drawings: Callable[[], Iterable[Drawing]] = tuple

@@ -13,11 +13,14 @@ from tempfile import TemporaryDirectory
 
 from fowtio.atomic import atomic_folder, path_inside, write_file
 from fowtio.errors import OutputError
+from fowtio.formats.file_log import sha256
 from fowtio.progress import log
 from fowtio.report.document import Document
 from fowtio.report.html import html_pieces, to_html
 from fowtio.report.plot import draw_all
-from fowtio.report.provenance import sha256
+from fowtio.report.provenance import Provenance
+from fowtio.report.table import Table, columns
+from fowtio.report.used_inputs import InputCopies, write_study_copy
 from fowtio.report.workbook import Numbers, write_workbook
 from fowtio.resources import installed_program
 
@@ -40,6 +43,7 @@ def write_document(
     figures: bool = True,
     images: bool = False,
     pdf: bool = False,
+    with_inputs: bool = False,
 ) -> Document:
     """Write a document and return it with its `files`. Nothing is written without a folder.
 
@@ -47,22 +51,32 @@ def write_document(
     fails, the folder remains unchanged. `figures` are drawn into the report. With `images`, or if
     there is no report, they are also written as PNG and SVG files. With `pdf`, the report is also
     printed; if that fails, all other files are written and the reason is the document's `error`.
+    The folder gets the study as it was read, and `with_inputs` all other input files.
     """
     if folder is None:
         return document
     report = Path(folder) / f"{document.name}.html"
-    with atomic_folder(folder, lambda: _earlier_files(report)) as temporary:
+    with atomic_folder(folder, lambda: _earlier_files(report, document.provenance)) as temporary:
         for name, write in document.attachments.items():
             log.info(f"writing {name}")
             write(path_inside(temporary, name))
-        if document.sheets:
-            log.info("writing the workbook")
-            _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
 
         pictures = {}
         if figures or images:
             as_files = images or document.cover is None
             pictures = draw_all(document.drawings, temporary / "figures" if as_files else None)
+
+        # The figures may have read further files.
+        provenance = replace(document.provenance.completed(), with_inputs=with_inputs)
+        document = replace(document, provenance=provenance)
+        if not with_inputs:
+            write_study_copy(provenance, temporary)
+        elif problems := InputCopies(provenance).write(temporary):
+            remedy = f"All other files are written; put the right files into {report.parent}."
+            document = replace(document, error=OutputError(" ".join([*problems, remedy])))
+        if document.sheets:
+            log.info("writing the workbook")
+            _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
 
         if document.cover is not None:
             log.info("writing the report")
@@ -117,11 +131,30 @@ def _write_sheets(document: Document, path: Path) -> None:
         (name, content if isinstance(content, Numbers) else [t for t in content if t is not None])
         for name, content in document.sheets
     ]
+    sheets.append(("Provenance", _provenance_tables(document.provenance)))
     write_workbook(path, [(name, content) for name, content in sheets if content], document.title)
 
 
-def _earlier_files(report: Path) -> list[Path]:
-    """Return a report and the unchanged files that were written with it.
+def _provenance_tables(provenance: Provenance) -> list[Table]:
+    commands = []
+    if provenance.command:
+        commands.append(("In the folder of the study", provenance.command_line()))
+    if provenance.command and provenance.with_inputs:
+        commands.append(("In this folder", InputCopies(provenance).command_line))
+    headings = columns("Where | Command")
+    repeat = Table(name="command", title="To repeat", columns=headings, rows=tuple(commands))
+    tables = (
+        repeat if commands else None,
+        provenance.change_table(),
+        provenance.version_table(),
+        provenance.settings_table(),
+        provenance.file_table(),
+    )
+    return [table for table in tables if table is not None]
+
+
+def _earlier_files(report: Path, provenance: Provenance) -> list[Path]:
+    """Return a report and the unchanged files that were written with it, unless they are inputs.
 
     The report's HTML head lists them as "digest name|digest name". The SHA-256 must match, so a
     report from a stranger cannot have a file deleted whose contents the stranger does not know.
@@ -131,11 +164,12 @@ def _earlier_files(report: Path) -> list[Path]:
     text = report.read_text(encoding="utf-8", errors="replace")
     listing = re.search(r'<meta name="files" content="([^"]*)">', text)
     files = [report]
+    inputs = {path.resolve() for path in (*provenance.log.paths, *provenance.log.named)}
     entries = unescape(listing[1]).split("|") if listing else []
     for entry in entries:
         digest, _, name = entry.partition(" ")
         with suppress(OutputError, OSError):
             file = path_inside(report.parent, name)
-            if file.is_file() and sha256(file) == digest:
+            if file.is_file() and file.resolve() not in inputs and sha256(file) == digest:
                 files.append(file)
     return files

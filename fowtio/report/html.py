@@ -38,8 +38,9 @@ from fowtio.report.document import (
     Verbatim,
 )
 from fowtio.report.drawing import Picture
-from fowtio.report.provenance import input_table, versions
+from fowtio.report.provenance import Provenance
 from fowtio.report.table import Table, columns, marked, typeset_numbers
+from fowtio.report.used_inputs import InputCopies
 from fowtio.resources import template_folder
 from fowtio.study.study_file import IMAGES, Commission
 
@@ -92,12 +93,12 @@ def html_pieces(
     if cover.for_client:
         parts = [
             *document.sections,
-            _provenance(cover),
+            _provenance(document.provenance),
             Section(_FOR_ANALYST, notes, printed=False),
         ]
     else:
         main = [_without(assumptions, section) for section in document.sections]
-        parts = [*main, Section("Notes", notes), _provenance(cover)]
+        parts = [*main, Section("Notes", notes), _provenance(document.provenance)]
     # What is not printed comes last, so that the numbers in the PDF have no gaps.
     sections = page.sections(sorted(parts, key=lambda section: not section.printed))
     printed = [section["number"] for section in sections if section["printed"]]
@@ -288,11 +289,17 @@ def _logo(commission: Commission | None) -> str:
     return f"data:image/{kind};base64,{image}"
 
 
-def _provenance(cover: Cover) -> Section:
-    """Return the appendix with the command line, the versions and the input files."""
-    files = input_table(cover.inputs, singly=cover.for_client) if cover.inputs else None
-    content: list[Block] = [versions(libraries=not cover.for_client), files]
-    if cover.command:
+def _provenance(provenance: Provenance) -> Section:
+    """Return the appendix, which says what made the results."""
+    content: list[Block] = [provenance.change_table(), provenance.version_table()]
+    if command := provenance.command_line():
         words = "To repeat this analysis, in the folder of the study:"
-        content = [words, Verbatim(cover.command), *content]
-    return Section("Appendix: versions" + (" and input files" if cover.inputs else ""), content)
+        content = [words, Verbatim(command), *content]
+    if provenance.with_inputs and command:
+        words = "To repeat it from the copies of the input files, in the folder of this report:"
+        content[2:2] = [words, Verbatim(InputCopies(provenance).command_line)]
+    return Section(
+        "Appendix: versions and input files",
+        [*content, provenance.file_table()],
+        fold=[provenance.settings_table()],
+    )

@@ -1,89 +1,138 @@
-"""Where results come from: versions of the software, input files with their SHA-256."""
+"""What made a result: the command, the versions, the settings, the changes and the input files."""
 
 from __future__ import annotations
 
-import hashlib
+import json
 import os
 import platform
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from importlib import metadata
-from itertools import groupby
 from pathlib import Path
+from typing import Any, Self
 
 from fowtio import __version__
-from fowtio.report.table import Column, Table
+from fowtio.formats.file_log import FileLog, InputFile, current_command
+from fowtio.report.table import Column, Table, columns
 
-_CHUNK = 1 << 20  # bytes read at once
-_MANY = 3  # numbered files in one row of the table
 _LIBRARIES = ("numpy", "scipy", "numba")
 
 
-def versions(*, libraries: bool = True) -> str:
-    """Return a sentence with the version of fowtio, and those of Python and its `libraries`."""
-    if not libraries:
-        return f"Computed by fowtio {__version__}."
-    listed = ", ".join(f"{name} {metadata.version(name)}" for name in _LIBRARIES)
-    python = f"Python {platform.python_version()} on {platform.system()} {platform.machine()}"
-    return f"Computed by fowtio {__version__} with {python}, and with {listed}."
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Provenance:
+    """The origin of a result, which reports, workbooks, netCDF files and FMUs state alike.
 
-
-def input_table(files: Sequence[Path], *, singly: bool = False) -> Table:
-    """Return input files with their size and SHA-256.
-
-    Parameters
+    Attributes
     ----------
-    files : sequence of Path
-        The study file first: paths are given relative to its folder.
-    singly : bool
-        Whether every file has a row of its own, even if it is one of a numbered series.
-
-    Returns
-    -------
-    Table
-        Path, size in bytes and SHA-256 of every file, each file once. Files whose names differ in a
-        number alone are in one row.
+    log : FileLog
+        The input files. Their names are relative to the folder of the first, which is the study.
+    command : sequence of str or Path
+        The words of the command that repeats the result; empty if no command does.
+    settings, changes : mapping of str to str
+        The numerical settings, and the values that differ from the input files, with their units.
+    with_inputs : bool
+        Whether the folder of the results gets copies of all input files, and not only the study.
+    doubtful : callable
+        Returns the resolved paths of files that were opened, but are no inputs of a turbine.
     """
-    paths = list(dict.fromkeys(Path(os.path.abspath(f)) for f in files))
-    root = paths[0].parent
-    rows = []
-    # Consecutive files form a series if their folder and their name without digits are equal.
-    for _, numbered in groupby(paths, key=lambda p: (p.parent, re.sub(r"\d+", "#", p.name))):
-        group = list(numbered)
-        in_one_row = len(group) >= _MANY and not singly
-        files_by_row = [group] if in_one_row else [[path] for path in group]
-        for row_files in files_by_row:
-            name = _relative(row_files[0], root)
-            if len(row_files) > 1:
-                name += f" to {row_files[-1].name} ({len(row_files)} files)"
-            rows.append((name, float(sum(p.stat().st_size for p in row_files)), sha256(*row_files)))
 
-    note = "Paths are relative to the folder of the first file."
-    if len(rows) < len(paths):
-        note += " The SHA-256 of several files is that of their concatenated contents."
-    return Table(
-        name="input_files",
-        title="Input files",
-        columns=(Column(name="File"), Column(name="Size", unit="bytes"), Column(name="SHA-256")),
-        rows=tuple(rows),
-        note=note,
-    )
+    log: FileLog = field(default_factory=FileLog)
+    command: Sequence[str | Path] = ()
+    settings: Mapping[str, str] = field(default_factory=dict)
+    changes: Mapping[str, str] = field(default_factory=dict)
+    with_inputs: bool = False
+    doubtful: Callable[[], Collection[Path]] = tuple
+
+    def completed(self) -> Self:
+        """Return the provenance with the words and the further files of the running command."""
+        words, log = current_command()
+        lasting = {key: file for key, file in log.files.items() if file.path.exists()}
+        return replace(
+            self, log=self.log | replace(log, files=lasting), command=words or self.command
+        )
+
+    @property
+    def files(self) -> list[InputFile]:
+        """The input files; each occurs once, unless it changed while it was in use."""
+        distinct: dict[tuple[str, str], InputFile] = {}
+        for file in self.log.files.values():
+            distinct.setdefault((os.path.abspath(file.path), file.sha256), file)
+        return list(distinct.values())
+
+    def name_of(self, path: Path) -> str:
+        """Return a path relative to the study, or the name alone if they share no folder."""
+        path, folder = Path(os.path.abspath(path)), (self.log.paths or [path])[0].parent
+        try:
+            shares_folder = len(Path(os.path.commonpath([path, folder])).parts) > 1
+            return Path(os.path.relpath(path, folder)).as_posix() if shares_folder else path.name
+        except ValueError:  # another drive
+            return path.name
+
+    def command_line(self, name_of: Callable[[Path], str] | None = None) -> str:
+        """Return the command as a text; by default, it is to be run in the folder of the study."""
+        name_of = name_of or self.name_of
+        words = (name_of(word) if isinstance(word, Path) else word for word in self.command)
+        return " ".join(w if re.fullmatch(r"[\w@%+=:,./-]+", w) else f'"{w}"' for w in words)
+
+    def data(self) -> dict[str, Any]:
+        """Return everything as JSON data."""
+        return {
+            "command": self.command_line(),
+            "versions": versions(),
+            "settings": dict(self.settings),
+            "changes": dict(self.changes),
+            "files": [
+                {"path": self.name_of(file.path), "size": file.size, "sha256": file.sha256}
+                for file in self.files
+            ],
+        }
+
+    def json(self) -> str:
+        """Return the `data` as a text."""
+        return json.dumps(self.data(), ensure_ascii=False)
+
+    def version_table(self) -> Table:
+        """Return the versions of the software."""
+        return _texts("versions", "Versions", "Software | Version", versions())
+
+    def change_table(self) -> Table | None:
+        """Return the values that differ from the input files; None without any."""
+        title = "Values that differ from the input files"
+        return _texts("changes", title, "Name | Value", self.changes) if self.changes else None
+
+    def settings_table(self) -> Table | None:
+        """Return the numerical settings; None without any."""
+        settings = self.settings
+        return _texts("settings", "Settings", "Name | Value", settings) if settings else None
+
+    def file_table(self) -> Table | None:
+        """Return the input files with their size and SHA-256; None without any."""
+        if not self.files:
+            return None
+        return Table(
+            name="input_files",
+            title="Input files",
+            columns=(
+                Column(name="File"),
+                Column(name="Size", unit="bytes"),
+                Column(name="SHA-256"),
+            ),
+            rows=tuple((self.name_of(f.path), float(f.size), f.sha256) for f in self.files),
+            note="The checksums are those of the bytes that were read. Paths are relative to the"
+            " folder of the first file.",
+        )
 
 
-def sha256(*paths: Path) -> str:
-    """Return the hexadecimal SHA-256 of the concatenated contents of files."""
-    digest = hashlib.sha256()
-    for path in paths:
-        with path.open("rb") as stream:
-            while chunk := stream.read(_CHUNK):
-                digest.update(chunk)
-    return digest.hexdigest()
+def versions() -> dict[str, str]:
+    """Return the versions of fowtio, Python and the numerical libraries, and the system."""
+    return {
+        "fowtio": __version__,
+        "Python": platform.python_version(),
+        **{name: metadata.version(name) for name in _LIBRARIES},
+        "System": f"{platform.system()} {platform.machine()}",
+    }
 
 
-def _relative(path: Path, root: Path) -> str:
-    """Return a path relative to a folder, or the name alone if they share no folder."""
-    try:
-        shares_folder = len(Path(os.path.commonpath([path, root])).parts) > 1
-        return Path(os.path.relpath(path, root)).as_posix() if shares_folder else path.name
-    except ValueError:  # another drive
-        return path.name
+def _texts(name: str, title: str, headings: str, texts: Mapping[str, str]) -> Table:
+    return Table(name=name, title=title, columns=columns(headings), rows=tuple(texts.items()))

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
+from fowtio.alerts import has_errors
+from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import path_inside, safe_name
 from fowtio.capacity import require_capacity
-from fowtio.errors import CaseError, FowtioError, Problem
+from fowtio.errors import CaseError, FowtioError, ModelError, Problem
+from fowtio.formats.file_log import current_command, logged_command
 from fowtio.progress import prefixed
 from fowtio.report.document import EXPLORER, Document, Verbatim
 from fowtio.report.folder import write_document
@@ -18,9 +21,12 @@ from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, joined, marked
 from fowtio.results.explorer.page import write_explorer
 from fowtio.results.farm import FarmResults, run_farm
+from fowtio.results.key_figures import governing_figures
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
+from fowtio.results.report.sensitivities import with_sensitivities
+from fowtio.results.sensitivities import Sensitivities, ranked_inputs
 from fowtio.results.study_results import StudyResults, build, solve_study
 from fowtio.scratch import ArrayStore
 from fowtio.study.building.farm import build_farm
@@ -32,14 +38,28 @@ _BYTES_PER_CASE = 2e5
 _BYTES_PER_DRAWN_CASE = 1e6
 
 
+@dataclass(frozen=True, kw_only=True)
+class RunOptions:
+    """What `fowtio run` writes; see `write_results`. Without figures there is no report.
+
+    Attributes
+    ----------
+    pdf : bool
+        Whether the report is also printed.
+    sensitivities : bool
+        Whether the inputs are ranked by their effect on the key figures.
+    """
+
+    figures: bool = True
+    images: bool = False
+    sheets: bool = False
+    pdf: bool = False
+    with_inputs: bool = False
+    sensitivities: bool = False
+
+
 def run_studies(
-    paths: Sequence[Path],
-    out: Path | None = None,
-    *,
-    figures: bool = True,
-    images: bool = False,
-    sheets: bool = False,
-    pdf: bool = False,
+    paths: Sequence[Path], out: Path | None = None, options: RunOptions = RunOptions()
 ) -> Document:
     """Read all studies, then analyse and write them. One that fails does not stop the others.
 
@@ -48,10 +68,6 @@ def run_studies(
     out : Path, optional
         Folder for the results of a single study, or for one folder per study; by default `results`
         with a folder per study.
-    figures, images, sheets : bool
-        See `write_results`. Without figures there is no report.
-    pdf : bool
-        Whether the report is also printed.
 
     Raises
     ------
@@ -71,8 +87,11 @@ def run_studies(
     for label, study in studies.items():
         try:
             folder = out if out is not None and single else _subfolder(out, label)
-            with prefixed("" if single else label):
-                documents[label] = _run(study, folder, figures, images, sheets, pdf)
+            # The results of one study name no file of the others.
+            others = {path.absolute() for path in paths} - {study.path.absolute()}
+            words = [word for word in current_command()[0] if word not in others]
+            with prefixed("" if single else label), logged_command(words):
+                documents[label] = _run(study, folder, options)
         except FowtioError as error:
             errors.append(error)
     if not documents:
@@ -88,35 +107,50 @@ def _subfolder(out: Path | None, label: str) -> Path:
     return path_inside(out or path_inside(".", "results"), *map(safe_name, label.split("/")))
 
 
-def _run(
-    study: Study, folder: Path, figures: bool, images: bool, sheets: bool, pdf: bool
-) -> Document:
-    """Analyse a study or farm, and write its files if any load case has a result.
-
-    The options are those of `run_studies`.
-    """
+def _run(study: Study, folder: Path, options: RunOptions) -> Document:
+    """Analyse a study or farm, and write its files if any load case has a result."""
     results: FarmResults | StudyResults
     explorer_files = {}
     if study.farm is not None:
+        if options.sensitivities:
+            raise ModelError(f"{study.path}: --sensitivities needs a single floater, not a farm")
         results = run_farm(build_farm(study))
         document = farm_document(results, "report")
     else:
         model = build(study.with_needed_linearisations())
-        _check_study_size(model.cases, figures)
+        _check_study_size(model.cases, options.figures)
         results = solve_study(model, ArrayStore())
-        document = run_document(results, sheets=sheets)
-        if figures and document.passed:
+        document = run_document(results, sheets=options.sheets)
+        if options.sensitivities and results.case_results:
+            document = with_sensitivities(document, _sensitivities(results))
+        if options.figures and not has_errors(results.alerts):
             explorer_files[EXPLORER] = partial(write_explorer, [results], brief=True)
 
     if not results.case_results:
         return document
     document = replace(
         document,
-        cover=document.cover if figures else None,
+        cover=document.cover if options.figures else None,
         attachments={**document.attachments, **explorer_files},
         data={**document.data, "folder": folder},
     )
-    return write_document(document, folder, figures=figures, images=images, pdf=pdf)
+    return write_document(
+        document,
+        folder,
+        figures=options.figures,
+        images=options.images,
+        pdf=options.pdf,
+        with_inputs=options.with_inputs,
+    )
+
+
+def _sensitivities(results: StudyResults) -> Sensitivities:
+    """Rank the inputs in the load cases that have results; corrected ones are solved again."""
+    model, settings = results.model, results.settings.linear
+    linear = (
+        analyse(model, [item.case], settings)[0] if item.correction else item for item in results
+    )
+    return ranked_inputs(model, results.cases, settings, governing_figures(linear))
 
 
 def _check_study_size(cases: Sequence[LoadCase], figures: bool) -> None:

@@ -16,7 +16,7 @@ from fowtio.formats.results import variable
 from fowtio.lazy import xr
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
-from fowtio.results.inputs import origin, repeat_command
+from fowtio.results.inputs import analysis_provenance, origin
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.excitation import WIND_INPUTS
 from model.hydro.coefficients import infinite_added_mass, tabulated
@@ -72,6 +72,7 @@ def study_dataset(
         **_moorings(operating_points),
         **_line_tensions(loads),
     }
+    provenance = analysis_provenance(operating_points).completed()
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return (
         case_dataset(loads, outline=outline)
@@ -79,7 +80,8 @@ def study_dataset(
         .set_coords("dof_unit")
         .assign_attrs(
             origin(operating_points.model),
-            history=f"{now} {repeat_command(operating_points)}",
+            history=f"{now} {provenance.command_line()}",
+            provenance=provenance.json(),
             notes="\n".join(f"{alert.severity}: {alert}" for alert in alerts),
             alerts=json.dumps(plain(alerts)),
             gravity=operating_points.model.gravity,

@@ -1,68 +1,58 @@
-"""The input files of a study and the command that repeats its analysis."""
+"""The origin of a model and of its results."""
 
 from __future__ import annotations
 
-import os
+from dataclasses import fields, replace
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
-from fowtio.formats.deck.deck import read_deck
-from fowtio.formats.deck.hydrodyn import HydroDyn
-from fowtio.formats.series.record import series_files
-from fowtio.study.building.source import source_of
+from fowtio.analysis.parameters import changed_values, value_text
+from fowtio.formats.deck.understood import understood_files
+from fowtio.report.provenance import Provenance
+from fowtio.study.building.source import Source, source_of
 
 
-def input_files(model: Model) -> list[Path]:
-    """Return the absolute paths of the files that a model was read from, the study file first."""
-    source = source_of(model)
-    if source is None:
-        return []
-    study, deck = source.study, source.deck
-    files = [
-        study.path,
-        *(deck.files if deck else ()),
-        *_coefficients(source.hydrodyn, study.hydro),
-    ]
-    for entry in study.linearisations:
-        files += entry.files
-        if entry.deck is not None:
-            deck = read_deck(entry.deck)
-            files += [*deck.files, *_coefficients(deck.hydrodyn)]
-    files += [entry.path for entry in (study.turbine, study.rotor) if entry and entry.path]
-    files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
-    files += filter(None, (study.parts.aerodyn, study.parts.controller))
-    files += source.files
-    if study.commission.logo is not None:  # a link is listed as the file to which it leads
-        files.append(study.commission.logo.resolve())
-    for reference in study.references:
-        files += [part for file in reference.files for part in series_files(file)]
-        files += reference.wind_fields
-    existing = (Path(os.path.abspath(file)) for file in files if Path(file).is_file())
-    return list(dict.fromkeys(existing))  # each once, in their order
+def provenance_of(model: Model, *settings: Any) -> Provenance:
+    """Return the files and the changes of a model, with dataclasses of settings."""
+    provenance = Provenance(settings=setting_texts(*settings), changes=changed_values(model))
+    if (source := source_of(model)) is None:
+        return provenance
+    return replace(provenance, log=source.log, doubtful=partial(_doubtful_files, source))
 
 
-def repeat_command(
-    operating_points: OperatingPoints, command: str = "run", folder: str = "results"
-) -> str:
-    """Return the command line that repeats an analysis in the folder of its study.
+def setting_texts(*settings: Any) -> dict[str, str]:
+    """Return the fields of dataclasses by name, as texts in SI units; None is left out."""
+    values = {item.name: getattr(part, item.name) for part in settings for item in fields(part)}
+    return {name: value_text(value) for name, value in values.items() if value is not None}
 
-    It is empty if the model, the settings or the load cases were given in Python.
+
+def analysis_provenance(operating_points: OperatingPoints, command: str = "run") -> Provenance:
+    """Return the provenance of load cases, with the command that repeats their analysis.
+
+    There is no command if the model, the settings or the load cases were given in Python.
     """
-    source = source_of(operating_points.model)
-    if (
-        source is None
-        or operating_points.model.changes
-        or operating_points.settings != source.study.settings
-    ):
-        return ""
+    model, settings = operating_points.model, operating_points.settings
+    provenance, source = provenance_of(model, settings), source_of(model)
+    if source is None or model.changes or settings != source.study.settings:
+        return provenance
     # A load case from a file has a line number, or is the deck's own in a study without any.
     in_file = [case for case in source.load_cases if case.line or not source.study.cases]
     if any(case not in in_file for case in operating_points.cases):
-        return ""
-    name = source.study.path.name
-    quoted = f'"{name}"' if " " in name else name
-    return f"fowtio {command} {quoted} -o {folder}"
+        return provenance
+    study = source.log.paths[0]  # absolute, for the working folder may have changed
+    return replace(provenance, command=("fowtio", command, study, "-o", "results"))
+
+
+def _doubtful_files(source: Source) -> set[Path]:
+    """Return the files that were opened for a deck, but are not understood as its inputs."""
+    if (deck := source.deck) is None:
+        return set()
+    servodyn = deck.servodyn.path if deck.servodyn else None
+    parsed = {path.resolve() for path in source.log.parsed}
+    return parsed - understood_files(deck, servodyn, source.log.parsed)
 
 
 def origin(model: Model) -> dict[str, str]:
@@ -79,15 +69,6 @@ def origin(model: Model) -> dict[str, str]:
         "deck": deck.path.name if deck else "none",
         "deck_title": deck.title if deck else "",
     }
-
-
-def _coefficients(hydrodyn: HydroDyn | None, stem: Path | None = None) -> list[Path]:
-    """Return the files of the hydrodynamic coefficients, all of a set for its stem."""
-    if stem is None and hydrodyn:
-        stem = hydrodyn.coefficients
-    if stem is None:
-        return []
-    return [stem] if stem.is_file() else sorted(stem.parent.glob(stem.name + ".*"))
 
 
 def turbine_statement(model: Model) -> str:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
 from numbers import Real
 from pathlib import Path
 from textwrap import shorten
@@ -15,8 +15,9 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model, modal_points
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, check_cases
+from fowtio.analysis.parameters import parameters_of
 from fowtio.analysis.results import LoadCaseResult, Results
-from fowtio.errors import ModelError, require_type
+from fowtio.errors import FowtioError, ModelError, require_type
 from fowtio.formats.results import write_netcdf
 from fowtio.lazy import pd, xr
 from fowtio.progress import Progress, entry_point, prefixed
@@ -42,6 +43,7 @@ from fowtio.results.omitted_physics import (
 from fowtio.results.stored import StoredResult
 from fowtio.scratch import ArrayStore
 from fowtio.study.building.model import build as read_model
+from fowtio.study.building.variants import variant_models
 from fowtio.study.study_file import Study, load
 from model.dynamics.settings import Settings
 
@@ -64,10 +66,13 @@ class StudyResults(Results, Labelled):
         In the order of the load cases. `run_study` omits those with an error among the alerts.
     alerts : tuple of Alert
         What is wrong or doubtful in the model and its results, errors first.
+    variants : mapping of str to StudyResults
+        Those of the study's table VARIANTS, which `run_study` solves.
     """
 
     case_results: tuple[LabelledResult, ...]
     alerts: tuple[Alert, ...]
+    variants: Mapping[str, StudyResults] = field(default_factory=dict)
 
     def __repr__(self) -> str:
         names = shorten(", ".join(item.case.name for item in self.case_results), 80)
@@ -233,11 +238,31 @@ def run_study(study: Study | str | Path, *, progress: Progress | None = None) ->
 
 
 def solve_study(model: StudyModel, store: ArrayStore | None = None) -> StudyResults:
-    """Return the results of `run_study`, which are solved one operating point after another.
+    """Return the results of `run_study`, with those of the study's variants.
 
     With a `store`, each load case and each operating point is released as soon as it is solved.
     The results are then fit only for being written; see `StoredResult`.
     """
+    results = _solve_model(model, store)
+    variants = {}
+    for name, variant in variant_models(model).items() if results.case_results else ():
+        with prefixed(f"variant {name}"):
+            try:
+                variants[name] = _solve_model(variant, store)
+            except FowtioError as error:  # it must not cost the results of the others
+                variants[name] = _without_results(variant, error)
+    return replace(results, variants=variants)
+
+
+def _without_results(model: StudyModel, error: FowtioError) -> StudyResults:
+    alert = Alert(severity=ERROR, code="variant", message=f"It has no results: {error}")
+    return StudyResults(
+        model=model, settings=model.settings, cases=(), points=(), case_results=(), alerts=(alert,)
+    )
+
+
+def _solve_model(model: StudyModel, store: ArrayStore | None) -> StudyResults:
+    """Solve the load cases of a model, one operating point after another."""
     cases, settings = model.cases, model.settings
     check_cases(model, cases)
     groups: dict[Operation, list[LoadCase]] = {}
@@ -288,6 +313,11 @@ class StudyModel(Model):
     def cases(self) -> tuple[LoadCase, ...]:
         """The load cases of the study."""
         return self.source.load_cases if self.source else ()
+
+    @property
+    def parameters(self) -> pd.DataFrame:
+        """The `value`, SI `unit` and `meaning` of the names that `with_value` and `scaled` take."""
+        return pd.DataFrame(map(vars, parameters_of(self))).set_index("name")
 
     def modes(self, wind_speed: float = 0.0) -> NaturalModes:
         """Return the natural modes in operation at a wind speed [m/s], or parked in calm air.

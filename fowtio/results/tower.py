@@ -120,8 +120,6 @@ class TowerReport:
     ----------
     path : Path
         File of the deck.
-    files : tuple of Path
-        This file and those that it names.
     head : RigidBody
         Rotor-nacelle assembly about the tower top.
     floating : FittedModes or None
@@ -133,7 +131,6 @@ class TowerReport:
     """
 
     path: Path
-    files: tuple[Path, ...]
     structure: TurbineStructure
     head: RigidBody
     clamped: FittedModes
@@ -189,7 +186,6 @@ def tower_report(path: str | Path) -> TowerReport:
     alerts = tuple(entry_alerts(structural, cases=cases_by_part))
     return TowerReport(
         path=path,
-        files=(path, *(deck.files if deck else ())),
         structure=structure,
         head=head,
         clamped=clamped,
@@ -423,11 +419,7 @@ def tower_document(report: TowerReport) -> Document:
         alerts=report.alerts,
         title=f"Tower of {report.path.name}",
         cover=Cover(
-            kind="Natural modes of a tower",
-            origin=f"Deck {report.path.name}",
-            inputs=[file for file in report.files if file.is_file()],
-            tables=[frequencies],
-            command=f"fowtio modes {report.path.name} --tower -o results",
+            kind="Natural modes of a tower", origin=f"Deck {report.path.name}", tables=[frequencies]
         ),
         summary=[frequencies, *polynomials],
         sections=[

@@ -112,7 +112,7 @@ def _wave_drift(model: Model, source: Source) -> _Added:
     if members := drift_members(source.members, model.hydro):
         return replace(model, drift_members=members), "wave drift, estimated from the members"
 
-    coefficients = {file for file in source.files if file.suffix == ".1"}
+    coefficients = {file for file in source.log.parsed if file.suffix == ".1"}
     beside = (find_file(f.parent, f.stem + end) for f in coefficients for end in _DRIFT_SUFFIXES)
     path = next(filter(None, beside), None)
     if path is None or len(coefficients) > 1:

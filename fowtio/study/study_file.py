@@ -19,10 +19,11 @@ from fowtio.errors import CaseError, FormatError, ModelError, Problem, require_t
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.farm import FARM_SUFFIX
 from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
+from fowtio.formats.file_log import FileLog, logged_files
 from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
-from fowtio.formats.text import number_at, read_lines
+from fowtio.formats.text import number_at, read_bytes, read_lines
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.progress import log
 from fowtio.study.completeness import loss_alerts
@@ -76,6 +77,7 @@ from fowtio.study.schemas.schema import (
     entry,
     read_by_schema,
 )
+from fowtio.study.variants import VARIANTS, InputChange, read_variants
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
@@ -169,7 +171,7 @@ def _read_logo(written: str, folder: Path) -> Path | None:
         return None
     if path.stat().st_size > _LARGEST_LOGO:
         raise ValueError(f"it has more than {_LARGEST_LOGO / 1e6:g} MB")
-    if not _is_image(path.read_bytes(), IMAGES[path.suffix.lower()]):
+    if not _is_image(read_bytes(path), IMAGES[path.suffix.lower()]):
         raise ValueError(f"its content is no {path.suffix[1:].upper()} image")
     return path
 
@@ -449,6 +451,10 @@ class Study:
         `FatigueSettings`.
     farm : FarmLayout or None
         The floaters of a farm. The other attributes then apply to each of them.
+    variants : tuple of InputChange
+        The rows of the table VARIANTS, which `run` compares with the original.
+    log : FileLog
+        The study file as it was read, and the files that it names.
     """
 
     path: Path
@@ -501,6 +507,8 @@ class Study:
     design_basis: Mapping[str, Any] = field(default_factory=dict)
     commission: Commission = field(default_factory=Commission)
     farm: FarmLayout | None = None
+    variants: tuple[InputChange, ...] = ()
+    log: FileLog = field(default_factory=FileLog)
     alerts: tuple[Alert, ...] = ()  # on parts that the file seems to have lost
 
     __repr__ = brief_repr
@@ -675,6 +683,7 @@ STUDY_FILE = Schema(
         "LINEARISATIONS": (_LINEARISATIONS,),
         "TURBINE GEOMETRY": GEOMETRY,
         "LOAD CASES": (LOAD_CASES,),
+        "VARIANTS": (VARIANTS,),
         "FARM": FARM,
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (
@@ -713,7 +722,12 @@ def load(path: str | Path) -> Study:
     >>> study = fowtio.load("my_study/oc4.fowt")
     """
     require_type("path", path, str | Path, "the path of a study or a deck")
-    path = Path(path)
+    with logged_files() as files:
+        study = _read_study(Path(path))
+    return replace(study, log=files)
+
+
+def _read_study(path: Path) -> Study:
     if path.is_dir():
         inside = sorted(p.name for pattern in ("*.fowt", "*.fst") for p in path.glob(pattern))
         example = f", such as {path / inside[0]}" if inside else ""
@@ -735,6 +749,8 @@ def load(path: str | Path) -> Study:
     coefficients = contents.rows("coefficients", Coefficient)
     line_strength = contents.rows("line_strength", line_specification)
     hydro_options = _hydro_options(contents)
+    if (variants := read_variants(contents)) and farm is not None:
+        contents.problem("variants", "a farm has no VARIANTS; write a study for each")
 
     # Check the inputs against each other.
     _check_frequencies(contents)
@@ -781,6 +797,7 @@ def load(path: str | Path) -> Study:
         design_basis={v.key: contents[v.key] for v in DESIGN_BASIS if contents[v.key] is not None},
         commission=contents.make(Commission),
         farm=farm,
+        variants=variants,
         alerts=tuple(loss_alerts(STUDY_FILE, contents)),
     )
 

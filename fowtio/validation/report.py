@@ -27,11 +27,10 @@ from fowtio.report.document import (
     Sheet,
 )
 from fowtio.report.drawing import Drawing
-from fowtio.report.provenance import input_table
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.checks import operating_point_alerts
-from fowtio.results.inputs import input_files, repeat_command, turbine_statement
+from fowtio.results.inputs import analysis_provenance, turbine_statement
 from fowtio.results.report.check_and_modes import model_contents
 from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.building.source import source_of
@@ -104,7 +103,6 @@ _SIGNATURES = Table(
 def validation_document(study: StudyValidation, *, strict: bool = False) -> Document:
     """Return the report of a validation. With `strict`, an inconclusive one gives exit status 3."""
     source = source_of(study.operating_points.model)
-    inputs = _inputs(study)
     assert source is not None  # references belong to a study file
     # Cases to which coefficients were fitted get a verdict of their own.
     fitted = study.cases(CALIBRATION)
@@ -129,9 +127,8 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             ],
             tables=[_overview(study)],
             one_page=True,
-            inputs=inputs,
-            command=repeat_command(study.operating_points, "validate", "validation"),
         ),
+        provenance=analysis_provenance(study.operating_points, "validate"),
         alerts=study.alerts,
         summary=[
             inferred.conditions_table(study.inferred),
@@ -150,7 +147,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
         else (),
         files=[source.study.path] if study.inferred else (),
         drawings=partial(_drawings, study),
-        sheets=_sheets(study, cases, inputs),
+        sheets=_sheets(study, cases),
         attachments=_spectra_files(study),
         data=_data(study),
         passed=study.passed if strict else study.verdict != FAIL,
@@ -379,7 +376,7 @@ def _case_section(study: StudyValidation, comparison: Validation) -> Section:
     )
 
 
-def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path]) -> list[Sheet]:
+def _sheets(study: StudyValidation, cases: Sequence[Case]) -> list[Sheet]:
     """Return the sheets of the workbook, each as its title and its contents."""
     sheets: list[Sheet] = [
         ("Overview", [group_table(study.groups), tables.summary(_all_compared(study))]),
@@ -399,19 +396,7 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
         sheets.append((c.title, [*c.tables, *tables.details(c)]))
         if isinstance(c, SpectralValidation):
             sheets.append((f"{c.title} numbers", tables.spectra_numbers(c)))
-    return [
-        *sheets,
-        ("Decay tests", [tables.decay_table(study.decays)]),
-        ("Files", [input_table(inputs)]),
-    ]
-
-
-def _inputs(study: StudyValidation) -> list[Path]:
-    """Input files of the study, with all time series."""
-    return [
-        *input_files(study.operating_points.model),
-        *(Path(d.file).absolute() for d in study.decays),
-    ]
+    return [*sheets, ("Decay tests", [tables.decay_table(study.decays)])]
 
 
 def _write_csv(numbers: Numbers, path: Path) -> None:

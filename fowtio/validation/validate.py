@@ -11,6 +11,7 @@ from typing import Any, overload
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
+from fowtio.formats.file_log import logged_command
 from fowtio.formats.series.read import SeriesSource
 from fowtio.progress import Progress, entry_point
 from fowtio.report.folder import write_document
@@ -36,6 +37,7 @@ def validate(
 
 
 @entry_point  # type: ignore[misc]
+@logged_command()  # for the checksums of the records
 def validate(
     model: Subject,
     records: Records | Reference | None = None,

@@ -21,7 +21,7 @@ from fowtio.formats import bounded
 from fowtio.formats.openfast.discon import external_controllers, write_parameters
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.text import find_paths, read_bytes
-from fowtio.results.inputs import input_files
+from fowtio.results.inputs import provenance_of
 from tests.support import ROOT
 
 SECRET = "This stands for a private file."
@@ -104,7 +104,7 @@ def test_a_logo_from_another_folder_is_left_out(oc4_folder, tmp_path, name, capl
 def test_a_logo_is_listed_among_the_inputs(oc4_folder, tmp_path):
     logo = tmp_path / "logo.svg"
     logo.write_text('<svg xmlns="http://www.w3.org/2000/svg"/>', "utf-8")
-    assert logo.resolve() in input_files(fowtio.build(study_with_logo(oc4_folder, logo)))
+    assert logo in provenance_of(fowtio.build(study_with_logo(oc4_folder, logo))).log.paths
 
 
 @pytest.mark.extended

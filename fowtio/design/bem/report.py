@@ -90,7 +90,6 @@ def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Doc
             origin=f"Hull {hull.path.name}",
             cards=_cards(solution),
             tables=[hydrostatics],
-            inputs=[hull.path],
         ),
         summary=[hydrostatics, convergence, checks, compared],
         sections=[

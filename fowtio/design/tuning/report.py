@@ -38,7 +38,7 @@ from fowtio.report.document import Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, damping_cell
 from fowtio.results.checks.rotor import substitute_alerts
-from fowtio.results.inputs import input_files, origin
+from fowtio.results.inputs import origin, provenance_of
 from model.describe import quantity
 from model.loads.statistics import Statistics
 from model.system.speed_loop import Margins
@@ -479,11 +479,11 @@ def tuning_document(tuning: Tuning) -> Document:
         closing=closing,
         cover=Cover(
             kind="Tuning of the controller",
-            origin=input_files(model)[0].name,
+            origin=origin(model)["study"],
             lead=closing[0],
             tables=changes,
-            inputs=input_files(model),
         ),
+        provenance=provenance_of(model),
         sections=[
             Section("Gains and overspeed", [Figures(group="gains")]),
             Section("Stability", [margins, Figures(group="loop")]),

@@ -157,6 +157,7 @@ def _about(d: Description) -> dict:
         "time_shift_s": d.time_shift,
         "openfast_channels": {v.name: v.channel for v in d.variables if v.channel},
         "notes": d.notes,
+        "provenance": d.provenance,
     }
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, fields, is_dataclass, replace
+from dataclasses import dataclass, field, fields, is_dataclass, replace
 from itertools import compress
 
 import numpy as np
@@ -152,6 +152,8 @@ class Description:
         Delay of the response to the wave elevation [s].
     notes : dict
         Written into the FMU as JSON.
+    provenance : dict
+        The `Provenance.data`, which is written likewise. The `token` does not depend on it.
     """
 
     identifier: str
@@ -171,6 +173,7 @@ class Description:
     substep: float
     time_shift: float
     notes: dict
+    provenance: dict = field(default_factory=dict)
 
     def of_kind(self, kind: str) -> tuple[FmuVariable, ...]:
         """Return the variables of one kind, in order."""
@@ -189,7 +192,7 @@ class Description:
     def token(self) -> str:
         """GUID or instantiation token, a hash of all names and numbers."""
         digest = hashlib.sha256()
-        for part in _contents(self):
+        for part in _contents(replace(self, provenance={})):
             digest.update(part)
         h = digest.hexdigest()
         return f"{{{h[:8]}-{h[8:12]}-{h[12:16]}-{h[16:20]}-{h[20:32]}}}"

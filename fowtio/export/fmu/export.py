@@ -39,6 +39,7 @@ from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import all_alerts
 from fowtio.results.checks.rotor import substitute_alerts
+from fowtio.results.inputs import provenance_of
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
@@ -236,7 +237,9 @@ def export_fmu(
     # These alerts are written into the FMU, for users who receive nothing else.
     substitutes = substitute_alerts(operating_points.model, result.point)
     messages = [alert.message for alert in (*substitutes, *fmu_alerts)]
-    description = replace(description, notes=description.notes | {"omitted": messages})
+    provenance = provenance_of(operating_points.model, operating_points.settings).completed()
+    notes = description.notes | {"omitted": messages}
+    description = replace(description, notes=notes, provenance=provenance.data())
 
     files = {}
     findings: list[TrialFinding] = []

@@ -48,7 +48,7 @@ def state_space_document(model: LinearModel, study: Path) -> Document:
         name="state_space",
         title="State-space model",
         alerts=model.alerts,
-        cover=Cover(kind="State space", origin=study.name, lead=model.description, inputs=[study]),
+        cover=Cover(kind="State space", origin=study.name, lead=model.description),
         summary=[model.description, *overview],
         sections=[
             Section("Accuracy", overview),

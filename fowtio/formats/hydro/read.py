@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, read_head
 from fowtio.formats.hdf5 import refuse_foreign_hdf5
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
@@ -113,10 +113,8 @@ def is_hydro(path: str | Path) -> bool:
 
 def _reader(path: Path) -> tuple[Callable[..., HydroCoefficients], str]:
     """Return the reader of a path and the name of its format."""
-    head = b""
+    head = read_head(path)
     if path.is_file():
-        with open(path, "rb") as file:
-            head = file.read(65536)
         refuse_foreign_hdf5(path, head)
         # A single WAMIT file stands for its whole set, unless it belongs to a HAMS folder.
         if any(f.recognises(path, head) for f in WAMIT_MEMBERS) and not HAMS.recognises(path, head):

@@ -18,6 +18,7 @@ from pathlib import Path
 from fowtio.errors import ModelError
 
 OPTION = "--allow-deck-libraries"
+LIBRARY_SUFFIXES = (".so", ".dll", ".dylib")
 _SIGNATURES = {
     "win32": (b"MZ",),
     "darwin": (b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf"),

@@ -11,6 +11,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.errors import FormatError
+from fowtio.formats.file_log import note_opened
 from fowtio.formats.openfast.input import plain_numbers
 from fowtio.formats.openfast.turbsim import WindField, read_turbsim
 from fowtio.formats.text import find_file, is_number, number, read_bytes, read_lines
@@ -169,6 +170,7 @@ def read_hawc_centre(path: Path, nx: int, ny: int, nz: int) -> np.ndarray:
     if min(nx, ny, nz) < 1 or path.stat().st_size < 4 * nx * ny * nz:
         expected = f"nx × ny × nz = {nx} × {ny} × {nz} numbers of 4 bytes"
         raise FormatError(path, None, expected, f"{path.stat().st_size} bytes")
+    note_opened(path)
     return np.array(
         np.memmap(path, "<f4", "r", shape=(nx, ny, nz))[:, ny // 2, (nz - 1) // 2], float
     )

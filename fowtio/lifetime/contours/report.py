@@ -87,7 +87,6 @@ def _site_document(study: ContourStudy) -> Document:
             "wave height Hs and peak period Tp follows from their joint distribution by the "
             "inverse first-order reliability method (IFORM).",
             tables=[Rows("Key results", rows)],
-            inputs=[] if fit else [site.path],
         ),
         alerts=study.worst.alerts if study.worst else (),
         summary=[Rows("Key results", rows), _thinned(isolines), marginals],

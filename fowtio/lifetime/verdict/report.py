@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import compress
-from pathlib import Path
 
 from fowtio.alerts import INFO, has_errors, notes_of
 from fowtio.analysis.load_case_points import OperatingPoints
@@ -40,7 +39,7 @@ from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.table import Table, table_of
-from fowtio.results.inputs import input_files
+from fowtio.results.inputs import provenance_of
 from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
 from fowtio.results.tables import assumptions, method_assumptions, settings_table, tower_moments
 from fowtio.study.design_physics import ADDED
@@ -90,11 +89,8 @@ _MEMBERS = (
 )
 
 
-def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Document:
-    """Return the report of `fowtio loads`: design verdict, fatigue and ultimate loads.
-
-    The `files` of load cases and strengths are listed beside those of the model and the site.
-    """
+def fatigue_document(study: FatigueStudy) -> Document:
+    """Return the report of `fowtio loads`: design verdict, fatigue and ultimate loads."""
     source = study.source
     assumed = _assumptions(study)
     sheets = _tables(study, [*assumed, *study.notes])  # by name
@@ -133,8 +129,8 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
             tables=[scope, sheets["Verdict"], advice, Figures(["system"]), periods],
             one_page=True,
             for_client=True,
-            inputs=[*_input_files(study), *files],
         ),
+        provenance=provenance_of(study.loads.model, study.loads.settings, study.settings),
         alerts=study.alerts,
         summary=[
             f"{study.verdict.title} {study.verdict.reason}",
@@ -170,12 +166,6 @@ def _main_loads(study: FatigueStudy, table: Table) -> Table:
     main = (*tower_moments(study.loads.model), *ROTOR_LOADS)
     rows = tuple(row for row in table.rows if row[0] in main)
     return replace(table, title="Main loads", rows=rows, note="")
-
-
-def _input_files(study: FatigueStudy) -> list[Path]:
-    """Return the files of the model, the site and the hindcast."""
-    sources = study.site, study.hindcast and study.hindcast.record
-    return [*input_files(study.loads.model), *(x.path for x in sources if x and x.path.is_file())]
 
 
 def _assumptions(study: FatigueStudy) -> list[str]:

@@ -101,7 +101,6 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
             origin=with_count(len(files), "linearisation file"),
             opening=opening,
             lead=_MBC_LEAD,
-            inputs=files,
         ),
         summary=[table, replace(diagram.tables(max_frequency)[0], whole=True), *opening],
         sections=[

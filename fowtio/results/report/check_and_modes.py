@@ -20,7 +20,7 @@ from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Row
 from fowtio.results import tables
 from fowtio.results.checks import operating_point_alerts, second_order_sources
 from fowtio.results.checks.inputs import applied_coverage
-from fowtio.results.inputs import input_files, origin
+from fowtio.results.inputs import origin, provenance_of
 from fowtio.results.report.agreement import comparison_blocks, comparisons_of
 from fowtio.results.report.campbell import (
     campbell_drawings,
@@ -85,8 +85,8 @@ def modes_document(operating_points: OperatingPoints) -> Document:
             opening=campbell_opening(diagram),
             lead="These are the modes of the coupled floating turbine about its mean position. The"
             " damping excludes viscous drag, which depends on the sea state.",
-            inputs=input_files(operating_points.model),
         ),
+        provenance=provenance_of(operating_points.model, operating_points.settings),
         sections=[
             campbell_section(diagram),
             Section("Natural periods", [*periods, Figures(group="members")]),
@@ -118,7 +118,7 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
     data = {
         "files": source.deck.files
         if source and source.deck
-        else input_files(operating_points.model),
+        else provenance_of(operating_points.model).log.paths,
         **{key: getattr(operating_points.model, key) for key in ("depth", "density", "gravity")},
         "metacentric_heights": operating_points.model.metacentric_heights,
         "turbine": turbine_data(operating_points.model),

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -13,11 +12,12 @@ from fowtio.alerts import has_errors, notes_of, plausibility, with_count
 from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint
 from fowtio.atomic import slug
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
+from fowtio.report.provenance import Provenance
 from fowtio.report.quantities import del_note
 from fowtio.report.table import Table, columns, damping_cell, joined, table_of, transposed
 from fowtio.results import tables
 from fowtio.results.farm import FarmResults, assemble_farm
-from fowtio.results.inputs import input_files
+from fowtio.results.inputs import setting_texts
 from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.farm_figures import farm_drawings
 from fowtio.results.report.run import load_case_data
@@ -63,8 +63,8 @@ def farm_document(results: FarmResults, name: str) -> Document:
             f" shared moorings have {lines}. Wakes and hydrodynamic interaction are not modelled.",
             verdicts=[plausibility(results.alerts)],
             tables=key_figures,
-            inputs=_input_files(results),
         ),
+        provenance=Provenance(log=source.log, settings=setting_texts(results.settings)),
         sections=[
             Section("Layout and mean offsets", [Figures(group="plan"), layout, offsets, anchors]),
             Section("Natural periods", [periods]),
@@ -100,20 +100,6 @@ def _assumptions(results: FarmResults) -> list[str]:
         for text in tables.method_assumptions(floater_options, results.cases)
     )
     return list(dict.fromkeys(texts))
-
-
-def _input_files(results: FarmResults) -> list[Path]:
-    """Return the input files of all floaters and of the farm itself, each once."""
-    source = source_of_farm(results.farm)
-    assert source is not None
-    layout = source.study.farm
-    assert layout is not None
-    files = [file for floater in results.farm.floaters for file in input_files(floater.model)]
-    deck = layout.deck
-    deck_path = deck.path if deck else None
-    inflow_path = deck.inflow.path if deck and deck.inflow else None
-    farm_files = (layout.mooring, deck_path, inflow_path)
-    return list(dict.fromkeys([*files, *(path.resolve() for path in farm_files if path)]))
 
 
 def _points(results: FarmResults) -> dict[FarmPoint, str]:

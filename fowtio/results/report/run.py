@@ -21,6 +21,7 @@ from fowtio.alerts import (
 )
 from fowtio.analysis.load_case import water_labels
 from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.parameters import changed_values
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import require_type
@@ -33,7 +34,7 @@ from fowtio.report.quantities import display_unit, dof_label, dof_list
 from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.corrections import with_corrections
-from fowtio.results.inputs import input_files, origin, repeat_command, turbine_statement
+from fowtio.results.inputs import analysis_provenance, origin, turbine_statement
 from fowtio.results.omitted_physics import (
     OMITTED_PHYSICS,
     largest_offset,
@@ -48,6 +49,7 @@ from fowtio.results.report.members import (
     strength_checks,
     utilisation_drawing,
 )
+from fowtio.results.report.variants import with_variants
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults, write_study_netcdf
 from fowtio.results.tables import cable_data, cable_table
@@ -89,6 +91,7 @@ def write_results(
     report: bool = True,
     images: bool = False,
     sheets: bool = False,
+    with_inputs: bool = False,
     progress: Progress | None = None,
 ) -> list[Path]:
     """Write the results of a study into a folder; all files appear or none.
@@ -105,6 +108,8 @@ def write_results(
         Whether the figures are also written to `figures/`, as they are without a report.
     sheets : bool
         Whether the workbook has the RAOs and spectra, which `results.nc` holds in any case.
+    with_inputs : bool
+        Whether `used_inputs/` gets all input files. It always gets the study file.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
 
@@ -131,7 +136,12 @@ def write_results(
     document = run_document(results, sheets=sheets)
     if not report:
         document = replace(document, cover=None)
-    return list(write_document(document, folder, figures=figures, images=images).files)
+    document = write_document(
+        document, folder, figures=figures, images=images, with_inputs=with_inputs
+    )
+    if document.error is not None:
+        raise document.error
+    return list(document.files)
 
 
 def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
@@ -151,7 +161,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             cable_table(loads),
         ],
         data=_data(results),
-        passed=not has_errors(results.alerts),
+        passed=not any(has_errors(r.alerts) for r in (results, *results.variants.values())),
     )
     if not loads:
         return document
@@ -159,7 +169,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     members = _member_checks(results)
     sections = _sections(results, members)
     overview = _key_figures(results), storms, tables.main_loads(loads), tables.conditions(results)
-    return replace(
+    document = replace(
         document,
         details=[tables.main_loads(loads), *(b for section in sections for b in section.content)],
         cover=Cover(
@@ -175,9 +185,8 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
                 *_omitted_physics_cards(results),
             ],
             tables=tuple(filter(None, overview)),
-            inputs=input_files(results.model),
-            command=repeat_command(results),
         ),
+        provenance=analysis_provenance(results),
         sections=sections,
         drawings=lambda: _drawings(results, members),
         sheets=workbook_sheets(results, spectra=sheets),
@@ -187,6 +196,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             **_second_order_file(results),
         },
     )
+    return with_variants(document, results)
 
 
 def _source(study: str, deck: str) -> str:
@@ -427,6 +437,15 @@ def _data(results: StudyResults) -> dict:
         "modes": mode_data(results.points[0]),
         "notes": notes_of(results.alerts),
     }
+    if results.variants:
+        common["variants"] = {
+            name: {
+                "changes": changed_values(variant.model),
+                "states": {item.case.name: load_case_data(item) for item in variant},
+                "alerts": variant.alerts,
+            }
+            for name, variant in results.variants.items()
+        }
     if not loads:
         return common
     resultants = loads[0].resultants

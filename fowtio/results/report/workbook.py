@@ -16,7 +16,7 @@ from fowtio.report.workbook import Numbers
 from fowtio.results import tables
 from fowtio.results.corrections import with_corrections
 from fowtio.results.dataset import CONVENTIONS
-from fowtio.results.inputs import origin, repeat_command
+from fowtio.results.inputs import origin
 from fowtio.results.omitted_physics import omitted_physics_table
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import (
@@ -152,7 +152,6 @@ def _notes(results: StudyResults) -> Table:
         ("Study", f"{names['study']}: {names['title']}"),
         ("Deck", f"{names['deck']}: {names['deck_title']}".removesuffix(": ")),
         ("Software", f"fowtio {__version__}"),
-        ("To repeat", repeat_command(results)),
         *((f"Load case {item.case.name}", conditions_label(item.case)) for item in results),
         *((alert.severity.capitalize(), f"{alert} [{alert.code}]") for alert in results.alerts),
         *(("Assumption", text) for text in tables.assumptions(results)),

@@ -16,6 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.coverage.entries import Entry, file_coverage
 from fowtio.formats.deck.farm import FarmDeck
+from fowtio.formats.file_log import logged_files
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.recording import recording
@@ -54,6 +55,13 @@ def build_farm(study: Study | str | Path) -> Farm:
     >>> farm = fowtio.build_farm("validation/shared_mooring/input/pair.fstf")
     """
     study = study if isinstance(study, Study) else load(study)
+    with logged_files() as files:
+        farm = _read_farm(study)
+    assert isinstance(farm.source, FarmSource)
+    return replace(farm, source=replace(farm.source, log=study.log | files))
+
+
+def _read_farm(study: Study) -> Farm:
     layout = study.farm
     if layout is None:
         raise ModelError(f"{study.path} has no table FLOATERS; use fowtio.build")

@@ -29,6 +29,7 @@ from fowtio.formats.deck.qtf import (
     file_forces,
     stretches_waves,
 )
+from fowtio.formats.file_log import logged_files
 from fowtio.formats.openfast.linearisation import has_pitch_states
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
@@ -49,6 +50,7 @@ from fowtio.study.building.parts import (
     study_water,
 )
 from fowtio.study.building.source import Source, source_of, why_no_excitation
+from fowtio.study.building.variants import variant_models
 from fowtio.study.completeness import still_water_alerts
 from fowtio.study.deck_case import deck_load_case, with_deck_rotor
 from fowtio.study.study_file import Options, Study
@@ -79,13 +81,16 @@ _FAST_FORCES = "sum-frequency wave forces, which excite tower modes and tendons"
 def build(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
     study.require_one_floater()
-    with recording() as record:  # notes which inputs the readers take, for the input coverage
+    # The record notes which inputs the readers take, for the input coverage.
+    with logged_files() as files, recording() as record:
         model = _read(study)
     source = source_of(model)
     assert source is not None
-    inputs, files = _inputs(source, record), tuple(dict.fromkeys(record.files))
-    model = replace(model, source=replace(source, inputs=inputs, files=files))
-    return with_coefficients(model, study) if study.parts.coefficients else model
+    source = replace(source, inputs=_inputs(source, record), log=study.log | files)
+    model = replace(model, source=source)
+    model = with_coefficients(model, study) if study.parts.coefficients else model
+    variant_models(model)  # a wrong row must not wait until the original is solved
+    return model
 
 
 def with_coefficients(model: Model, study: Study) -> Model:

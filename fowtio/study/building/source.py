@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import numpy as np
@@ -16,6 +16,7 @@ from fowtio.formats.deck.coverage.entries import Entry
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.modules import Modules
+from fowtio.formats.file_log import FileLog
 from fowtio.study.operability import why_no_operation
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.choice import TurbineOrigin
@@ -49,8 +50,8 @@ class Source:
         Assumptions that were made when the files were read.
     inputs : tuple of Entry
         The state of every input of the deck and of the mooring file.
-    files : tuple of Path
-        The files that the readers opened.
+    log : FileLog
+        The study and the files that the readers opened, with their checksums.
     """
 
     study: Study
@@ -63,7 +64,7 @@ class Source:
     linearised: tuple[LinearisedSystem, ...] = ()
     notes: tuple[str | Alert, ...] = ()
     inputs: tuple[Entry, ...] = ()
-    files: tuple[Path, ...] = ()
+    log: FileLog = field(default_factory=FileLog)
 
     __repr__ = brief_repr
 
@@ -143,6 +144,7 @@ class FarmSource:
     linearised: tuple[LinearisedSystem, ...] = ()
     notes: tuple[str | Alert, ...] = ()
     inputs: tuple[Entry, ...] = ()
+    log: FileLog = field(default_factory=FileLog)
 
     __repr__ = brief_repr
 

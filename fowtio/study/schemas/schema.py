@@ -447,11 +447,14 @@ def _table_lines(path: Path, lines: Sequence[str], start: int, names: Mapping) -
         if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):
             return
         # A row can look like "value Name". It is taken as a row if it is as wide as the heading,
-        # unless a dash follows the name or the name is that of a table.
+        # unless a dash and words follow the name, or the name is that of a table.
         if named and (item := names.get(named[1].lower())):
             value_words, _ = named
             after_name = cells[len(value_words) + 1 :]
-            has_description = after_name[:1] in _DASHES
+            ends_with_number = len(cells) == width and is_number(cells[-1])
+            has_description = after_name[:1] in _DASHES and not (
+                ends_with_number and len(after_name) == 2
+            )
             could_be_row = len(cells) >= width > 0
             could_be_headings = not width and cells[0].isidentifier()
             fits_table = could_be_row or could_be_headings

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator, Sequence
 
 from fowtio.atomic import slug
-from fowtio.formats.openfast.edit import relative_path
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
@@ -161,26 +159,19 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
         )
 
 
-def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> Document:
-    """Return the report of a comparison; `options` complete the command that its cover shows.
+def comparison_document(comparison: Comparison) -> Document:
+    """Return the report of a comparison.
 
     The terminal shows the natural periods and the main channels of the first load case.
     """
     sources = [source_table(comparison), period_table(comparison)]
     tables = {case.name: case_table(comparison, case) for case in comparison.cases}
     paths = [source.path for source in comparison.sources]
-    relative = [str(relative_path(path, paths[0].parent)) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
     return Document(
         name="comparison",
         title=" – ".join(comparison.labels),
-        cover=Cover(
-            kind="Comparison",
-            origin=", ".join(map(str, paths)),
-            tables=sources,
-            inputs=[p for p in paths if p.is_file()],
-            command=shlex.join(["fowtio", "compare", *relative, *options]),
-        ),
+        cover=Cover(kind="Comparison", origin=", ".join(map(str, paths)), tables=sources),
         summary=comparison.tables[:3],
         sections=[
             *(Section(f"Load case {n}", [table, Figures(group=n)]) for n, table in tables.items()),

@@ -18,7 +18,7 @@ from fowtio.lifetime.design_cases import BinWidths, site_load_cases
 from fowtio.lifetime.sections import contemporaneous_loads
 from fowtio.lifetime.verdict.plan import coverage
 from fowtio.lifetime.verdict.report import fatigue_document
-from fowtio.results.inputs import input_files
+from fowtio.results.inputs import provenance_of
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
 from fowtio.study.site import write_site
 from model.loads.contemporaneous import channel_covariance
@@ -136,7 +136,7 @@ def test_the_checksums_cover_every_file_that_is_opened(oc4_folder):
         p for p in (Path(name).resolve() for name in opened) if oc4_folder.parent in p.parents
     }
     assert len(of_deck) > 15
-    assert of_deck <= {path.resolve() for path in input_files(model)}
+    assert of_deck <= {path.resolve() for path in provenance_of(model).log.paths}
 
 
 @pytest.mark.extended

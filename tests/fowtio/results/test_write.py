@@ -25,15 +25,15 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.formats.file_log import sha256
 from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
-from fowtio.report.provenance import input_table, sha256
 from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook
 from fowtio.resources import template_folder
 from fowtio.results import tables
 from fowtio.results.dataset import study_dataset
-from fowtio.results.inputs import input_files
+from fowtio.results.inputs import provenance_of
 from fowtio.results.report.run import write_results
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
@@ -657,7 +657,8 @@ class TestProvenance:
         )
 
     def test_every_input_once(self, oc4):
-        files = input_files(oc4.model)
+        provenance = provenance_of(oc4.model)
+        files = [file.path for file in provenance.files]
         assert len(files) == len(set(files))
         names = {p.name for p in files}
         assert {
@@ -673,7 +674,7 @@ class TestProvenance:
         assert sum(p.suffix == ".lin" for p in files) == sum(
             len(e.files) for e in oc4.model.source.study.linearisations
         )
-        assert "input/oc4.fst" in input_table(files).column("File")
+        assert "input/oc4.fst" in provenance.file_table().column("File")
 
     def test_templates(self):
         assert (template_folder("report") / "report.html.j2").is_file()
