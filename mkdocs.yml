@@ -72,6 +72,7 @@ nav:
           - Parameter sweep: tutorials/notebooks/7_parameter_sweep.md
   - How-to guides:
       - Separate files and linearisation: how-to/single_files.md
+      - Variants and traceable results: how-to/variants.md
       - Validation and calibration: how-to/validate.md
       - Driving and coupling an FMU: how-to/fmu.md
       - Design loads and sites: how-to/load_cases.md

@@ -27,7 +27,6 @@ _ATTRIBUTES = {
     "mooring.dynamics.added_mass": ("-", "transverse added-mass coefficient, by line"),
     "mooring.position": ("m", "anchors, fairleads and connections"),
     "hydro.hydrostatic_stiffness": ("N/m, N, N m", "stiffness of the buoyancy"),
-    "hydro.excitation": ("N/m, N", "wave loads, by heading and frequency"),
 }
 _GAINS = {
     "PC_GS_angles": ("rad", "blade pitch at which the pitch controller's gains apply"),

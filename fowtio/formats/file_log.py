@@ -46,6 +46,8 @@ class FileLog:
         Its keys are the files that a reader took whole, and not only looked into.
     named : set of Path
         Files that an input names, whether or not they were opened.
+    doubtful : set of Path
+        Opened files that may be no inputs at all, for a stranger's deck can name any private file.
     start : int or None
         A file that was written after this time [ns] is a result, and is not entered.
     """
@@ -53,11 +55,15 @@ class FileLog:
     files: dict[tuple[Path, str], InputFile] = field(default_factory=dict)
     parsed: dict[Path, None] = field(default_factory=dict)
     named: set[Path] = field(default_factory=set)
+    doubtful: set[Path] = field(default_factory=set)
     start: int | None = None
 
     def __or__(self, other: FileLog) -> FileLog:
         return FileLog(
-            self.files | other.files, self.parsed | other.parsed, self.named | other.named
+            self.files | other.files,
+            self.parsed | other.parsed,
+            self.named | other.named,
+            self.doubtful | other.doubtful,
         )
 
     @property
@@ -127,6 +133,12 @@ def note_named(paths: Iterable[Path]) -> None:
     """Enter the files among some paths that an input names."""
     for log in _LOGS.get():
         log.named.update(path.absolute() for path in paths if path.is_file() and log.takes(path))
+
+
+def note_doubtful(path: Path) -> None:
+    """Mark a file that a reader has not understood, although it goes on without an error."""
+    for log in _LOGS.get():
+        log.doubtful.add(path.resolve())
 
 
 def sha256(path: Path) -> str:

@@ -6,7 +6,7 @@ import json
 import os
 import platform
 import re
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from importlib import metadata
 from pathlib import Path
@@ -33,8 +33,6 @@ class Provenance:
         The numerical settings, and the values that differ from the input files, with their units.
     with_inputs : bool
         Whether the folder of the results gets copies of all input files, and not only the study.
-    doubtful : callable
-        Returns the resolved paths of files that were opened, but are no inputs of a turbine.
     """
 
     log: FileLog = field(default_factory=FileLog)
@@ -42,7 +40,6 @@ class Provenance:
     settings: Mapping[str, str] = field(default_factory=dict)
     changes: Mapping[str, str] = field(default_factory=dict)
     with_inputs: bool = False
-    doubtful: Callable[[], Collection[Path]] = tuple
 
     def completed(self) -> Self:
         """Return the provenance with the words and the further files of the running command."""

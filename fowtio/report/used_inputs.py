@@ -12,6 +12,7 @@ from pathlib import Path
 from fowtio.atomic import path_inside, write_file
 from fowtio.formats.file_log import InputFile
 from fowtio.formats.openfast.native import LIBRARY_SUFFIXES
+from fowtio.progress import log
 from fowtio.report.provenance import Provenance
 from fowtio.resources import case_folder
 from model.reuse import cached_property
@@ -49,15 +50,15 @@ class InputCopies:
         return Path(USED_INPUTS, *(part.strip(":/\\") for part in parts))  # a drive is a folder
 
     def write(self, folder: Path) -> list[str]:
-        """Write the copies into a folder of results, and return a sentence on each missing one."""
+        """Write the copies into a folder of results, and return a sentence on each changed file."""
         contents = dict.fromkeys(map(self.place, self._named), _STAND_IN)
-        problems, doubtful = [], self.provenance.doubtful()
+        problems = []
         for file in self._files:
             name, content = self.provenance.name_of(file.path), _as_read(file)
             if content is None:
                 problems.append(f"{name} is not copied, because it has changed since it was read.")
-            elif file.path.resolve() in doubtful:
-                problems.append(f"{name} is not copied, because it may be no input of a turbine.")
+            elif file.path.resolve() in self.provenance.log.doubtful:
+                log.warning(f"{name} is not copied, because it may be no input of a turbine.")
                 content = None
             copy = _STAND_IN if content is None else self._with_relative_paths(content, file.path)
             contents[self.place(file.path)] = copy
@@ -75,8 +76,11 @@ class InputCopies:
     @cached_property
     def _named(self) -> list[Path]:
         """The files that are opened or named; a controller's library suits only one computer."""
-        log = self.provenance.log
-        named = (path for path in log.named if path.suffix.lower() not in LIBRARY_SUFFIXES)
+        named = (
+            path
+            for path in self.provenance.log.named
+            if path.suffix.lower() not in LIBRARY_SUFFIXES
+        )
         opened = (file.path for file in self._files)
         return [Path(os.path.abspath(path)) for path in (*opened, *named)]
 

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import fields, replace
-from functools import partial
-from pathlib import Path
 from typing import Any
 
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.parameters import changed_values, value_text
-from fowtio.formats.deck.understood import understood_files
 from fowtio.report.provenance import Provenance
-from fowtio.study.building.source import Source, source_of
+from fowtio.study.building.source import source_of
 
 
 def provenance_of(model: Model, *settings: Any) -> Provenance:
@@ -20,7 +17,7 @@ def provenance_of(model: Model, *settings: Any) -> Provenance:
     provenance = Provenance(settings=setting_texts(*settings), changes=changed_values(model))
     if (source := source_of(model)) is None:
         return provenance
-    return replace(provenance, log=source.log, doubtful=partial(_doubtful_files, source))
+    return replace(provenance, log=source.log)
 
 
 def setting_texts(*settings: Any) -> dict[str, str]:
@@ -44,15 +41,6 @@ def analysis_provenance(operating_points: OperatingPoints, command: str = "run")
         return provenance
     study = source.log.paths[0]  # absolute, for the working folder may have changed
     return replace(provenance, command=("fowtio", command, study, "-o", "results"))
-
-
-def _doubtful_files(source: Source) -> set[Path]:
-    """Return the files that were opened for a deck, but are not understood as its inputs."""
-    if (deck := source.deck) is None:
-        return set()
-    servodyn = deck.servodyn.path if deck.servodyn else None
-    parsed = {path.resolve() for path in source.log.parsed}
-    return parsed - understood_files(deck, servodyn, source.log.parsed)
 
 
 def origin(model: Model) -> dict[str, str]:

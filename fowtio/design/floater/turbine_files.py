@@ -7,10 +7,9 @@ from tempfile import TemporaryDirectory
 
 from fowtio.design.floater.turbine import TURBINES, Turbine
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
-from fowtio.formats.deck.understood import understood_files
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input, unquote
-from fowtio.openfast.copies import Copier
+from fowtio.openfast.copies import Copier, understood_files
 from fowtio.openfast.forms import filled, form
 from fowtio.openfast.version5 import is_version_5, turbine_in_version_5
 from fowtio.resources import case_folder

@@ -28,6 +28,7 @@ from fowtio.formats.deck.subdyn import SubDyn, read_subdyn
 from fowtio.formats.deck.turbine.condition import Condition, read_condition
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
 from fowtio.formats.deck.turbine.servodyn import SERVODYN, ServoDyn, read_servodyn
+from fowtio.formats.file_log import note_doubtful
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.fast7 import platform_mooring, read_platform_lines
 from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
@@ -124,7 +125,11 @@ class Deck(Modules):
         """Return the blade sections, wake model and tower drag; raise FormatError."""
         primary = read_module(self.path, PRIMARY)
         sound_speed = primary.number("SpdSound", SOUND_SPEED)
-        return read_aerodyn(primary.file("AeroFile"), self.elastodyn.path, sound_speed)
+        try:
+            return read_aerodyn(primary.file("AeroFile"), self.elastodyn.path, sound_speed)
+        except FormatError as error:
+            note_doubtful(Path(error.path))  # a deck can do without its blades
+            raise
 
     @cached_property
     def blade_error(self) -> str:

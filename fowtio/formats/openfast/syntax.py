@@ -8,6 +8,7 @@ from itertools import count
 from pathlib import Path
 
 from fowtio.errors import FormatError
+from fowtio.formats.file_log import note_doubtful
 from fowtio.formats.text import find_file, is_number, missing_file_hint, read_lines
 from model.reuse import shared_results
 
@@ -69,6 +70,8 @@ def _included_lines(path: Path, parents: tuple[Path, ...], inclusions: Iterator[
             raise FormatError(
                 parents[0], expected=f"at most {MAX_INCLUDES} inclusions", found="more"
             )
+        if not other.resolve().is_relative_to(path.resolve().parent):
+            note_doubtful(other)  # any text can be included after the last input
         first = int(first_text or 1)
         last = int(last_text) if last_text else None
         included = _included_lines(other, parents, inclusions)[first - 1 : last]

@@ -38,8 +38,6 @@ def _short_value(parameter: Parameter) -> str:
     if values.size <= _MOST_SHOWN:
         return " ".join(f"{value:.10g}" for value in values.flat)
     shape = " × ".join(map(str, values.shape))
-    if np.iscomplexobj(values):
-        return f"{shape} complex values"
     low, high = values.min(), values.max()
     extent = f"all {low:.10g}" if low == high else f"{low:.6g} to {high:.6g}"
     return f"{shape} values, {extent}"

@@ -96,11 +96,12 @@ def _bar_panel(title: str, names: list[str], slopes: np.ndarray) -> Panel:
     top = np.repeat(rows - 0.05, 3)
     bars = Curve(x=ends, y=top, low=top - 0.35, colour=BLUE, opacity=1.0)
     left = x.value(np.array(0.02)).item()
+    labels = [f"{names[k]}: {slopes[k]:+.2f}".replace("-", "−") for k in shown]
     plot = Plot(
         curves=[bars],
         y=Axis(low=0.4, high=len(shown) + 0.6, step=_BARS + 1),  # no multiple gets a tick
         height=_ROW_HEIGHT * len(shown),
-        texts=[(left, row + 0.2, names[k]) for row, k in zip(rows, shown, strict=True)],
+        texts=[(left, row + 0.2, label) for row, label in zip(rows, labels, strict=True)],
         left_aligned=True,
     )
-    return Panel(title=title, x=x, plots=[plot], marks=[(0.0, "black")])
+    return Panel(title=title, x=x, plots=[plot])

@@ -451,10 +451,8 @@ def _table_lines(path: Path, lines: Sequence[str], start: int, names: Mapping) -
         if named and (item := names.get(named[1].lower())):
             value_words, _ = named
             after_name = cells[len(value_words) + 1 :]
-            ends_with_number = len(cells) == width and is_number(cells[-1])
-            has_description = after_name[:1] in _DASHES and not (
-                ends_with_number and len(after_name) == 2
-            )
+            has_words = any(not (is_number(cell) or [cell] in _DASHES) for cell in after_name)
+            has_description = after_name[:1] in _DASHES and (has_words or len(cells) != width)
             could_be_row = len(cells) >= width > 0
             could_be_headings = not width and cells[0].isidentifier()
             fits_table = could_be_row or could_be_headings

@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.layouts import SERVO, STRUCTURAL_CONTROL
 from fowtio.formats.deck.turbine.baseline_control import baseline_control
+from fowtio.formats.file_log import note_doubtful
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.discon import DISCON, Discon, read_discon
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
@@ -186,6 +187,8 @@ def _discon(path: Path | None, deck: InputFile) -> Discon | None:
     """Return ROSCO's input file or else a published controller, None for another one."""
     if path is not None and DISCON.recognises(path, read_bytes(path)):
         return read_discon(path)
+    if path is not None:
+        note_doubtful(path)
     return baseline_control(deck.text("DLL_FileName", ""), deck.path)
 
 

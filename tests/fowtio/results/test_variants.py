@@ -1,0 +1,142 @@
+"""The table VARIANTS, the list of parameters, and the sensitivities, against edits of a deck."""
+
+import json
+import re
+import shutil
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.errors import CaseError, ModelError
+from fowtio.formats.openfast.edit import set_values
+
+CALM, OPERATING = "Name Hs Tp\nsea 5 10", "Name WindSpeed Turbulence Hs Tp\nsea 14 B 3 9"
+
+
+@pytest.fixture
+def study(oc4_folder, tmp_path):
+    """Return a maker of studies, each on its own copy of the deck with some edits."""
+
+    def make(name, rows="", edits=None, cases=CALM):
+        deck = shutil.copytree(oc4_folder / "input", tmp_path / name)
+        for file, edit in (edits or {}).items():
+            text = (deck / file).read_text()
+            edited = set_values(text, edit) if isinstance(edit, dict) else re.sub(*edit, text)
+            assert edited != text
+            (deck / file).write_text(edited)
+        variants = f"--- VARIANTS ---\nVariant Input Value Factor\n{rows}\n" if rows else ""
+        primary = "oc4.fst" if cases == CALM else "operating.fst"
+        tables = f"--- LOAD CASES ---\n{cases}\n{variants}END"
+        (deck / "a.fowt").write_text(f"--- FOWTIO STUDY FILE ---\nA\n{primary} Deck\n{tables}")
+        return deck / "a.fowt"
+
+    return make
+
+
+def test_a_variant_equals_the_same_edit_of_the_deck(study):
+    rows = "changed PtfmMass - 1.01\nchanged UnstrLen 840 -\nchanged TwFAStif - 1.2"
+    edits = {
+        "ElastoDyn.dat": {"PtfmMass": f"{1.01 * 1.3473e7}"},
+        "ElastoDyn_Tower.dat": {"AdjFASt": "1.2"},
+        "MAP.dat": (r"835\.35\d*", "840"),
+    }
+    results = fowtio.run_study(study("variants", rows))
+    expected = fowtio.run_study(study("edited", edits=edits)).to_pandas()
+    columns = ["mean", "std", "expected_maximum", "equivalent_range"]
+    actual = results.variants["changed"].to_pandas()
+    np.testing.assert_allclose(actual[columns], expected[columns], rtol=1e-3, atol=1e-6)
+    assert not np.allclose(results.to_pandas()[columns], expected[columns], rtol=0.01)
+
+
+@pytest.mark.extended
+def test_the_command_compares_and_writes_variants_and_survives_one_that_sinks(study, cli, tmp_path):
+    rows = '"=a/b" UnstrLen "830 835.35 835.35" -\nsunk PtfmMass - 3'
+    done = cli("run", study("variants", rows), "--json", "-o", tmp_path / "out")
+    assert done.code == 3
+    data = json.loads(done.out)
+    assert data["variants"]["=a/b"]["changes"] == {"UnstrLen": "[830, 835.35, 835.35] m"}
+    assert data["variants"]["sunk"]["states"] == {}
+    (file,) = (tmp_path / "out" / "variants").glob("*/results.nc")
+    tension = fowtio.load_results(file)["sea"].statistics["T[1]"].mean
+    assert tension == data["variants"]["=a/b"]["states"]["sea"]["statistics"]["T[1]"]["mean"]
+    assert tension > 1.03 * data["statistics"]["T[1]"]["mean"]
+    assert "Key figures of the variants" in (tmp_path / "out" / "report.html").read_text()
+
+
+@pytest.mark.parametrize(
+    ("row", "message"),
+    [
+        ("a PtfmMas 1e7 -", "line 9.*did you mean PtfmMass"),
+        ("a PtfmMass 1e7 2", "line 9.*either a Value or a Factor"),
+        ("a PtfmMass - -", "line 9.*either a Value or a Factor"),
+        ('a UnstrLen "830 840" -', "line 9.*2 values; expected one for all, or 3"),
+        ("a options.drag_model - 2", "line 9.*no number or array"),
+        ("a EA - 2\nA EA - 3", "line 10.*differ only in upper case"),
+        ("Original EA - 2", "line 9.*unchanged study"),
+    ],
+)
+def test_a_wrong_row_is_named_before_anything_is_solved(study, row, message):
+    with pytest.raises(CaseError, match=message):
+        fowtio.build(study("variants", row))
+
+
+@pytest.mark.extended
+def test_every_listed_parameter_can_be_changed(oc4_folder, cli):
+    deck = oc4_folder / "input" / "operating.fst"
+    model = fowtio.build(deck)
+    listed = json.loads(cli("check", deck, "--parameters", "--json").out)["parameters"]
+    assert [item["name"] for item in listed] == list(model.parameters.index)
+    assert model.parameters.loc["NacMass", ["value", "unit"]].tolist() == [240000.0, "kg"]
+    for name, value in model.parameters["value"].items():
+        changed = model.scaled(name, 0.999).value(name)
+        np.testing.assert_allclose(changed, 0.999 * value, rtol=1e-4, err_msg=name)
+
+
+def test_the_heave_period_follows_the_root_of_the_mass(study):
+    """T = 2 π √((m + a) / c), so one per cent of a part of the mass adds half of its share."""
+    model = fowtio.build(study("original"))
+    table = fowtio.sensitivities(model, inputs=["NacMass", "PtfmMass"])
+    assert list(table.index) == ["PtfmMass", "NacMass"]
+    period = table.attrs["figures"]["Heave, period"]["value"]
+    total = model.hydro.hydrostatic_stiffness[2, 2] * (period / (2 * np.pi)) ** 2
+    assert table.loc["PtfmMass", "Heave, period"] == pytest.approx(1.3473e7 / total / 2, rel=0.02)
+    with pytest.raises(ModelError, match="did you mean NacMass"):
+        fowtio.sensitivities(model, inputs=["NacMas"])
+
+
+@pytest.mark.extended
+def test_five_sensitivities_are_those_of_edited_decks(study):
+    edits = {
+        "PtfmMass": {"ElastoDyn_Operation.dat": {"PtfmMass": f"{1.01 * 1.3473e7}"}},
+        "NacMass": {"ElastoDyn_Operation.dat": {"NacMass": "242400"}},
+        "TwFAStif": {"ElastoDyn_Tower.dat": {"AdjFASt": "1.01"}},
+        "AirDens": {"operating.fst": {"AirDens": f"{1.01 * 1.225}"}},
+        "UnstrLen": {"MAP.dat": (r"835\.35\d*", f"{1.001 * 835.35}")},
+    }
+    model = fowtio.build(study("original", cases=OPERATING))
+    table = fowtio.sensitivities(model, inputs=list(edits))
+    assert table["step"].to_dict() == dict.fromkeys(edits, 1.0) | {"UnstrLen": 0.1}
+
+    def figures(result):
+        tension = max(result.largest[f"T[{line}]"] for line in (1, 2, 3))
+        return np.array([result.largest["RootMyb1"], tension, result.statistics["RotSpeed"].std])
+
+    original = figures(fowtio.analyse(model)[0])
+    labels = ["Flapwise blade moment, maximum", "Line tension, maximum", "Rotor speed, σ"]
+    for name, edit in edits.items():
+        edited = figures(fowtio.run_study(study(name, edits=edit, cases=OPERATING))[0])
+        expected = 100 * (edited / original - 1) / table.loc[name, "step"]
+        np.testing.assert_allclose(table.loc[name, labels], expected, rtol=0.05, err_msg=name)
+
+
+@pytest.mark.extended
+def test_the_command_gives_the_table_of_python(study, cli, tmp_path):
+    path = study("original")
+    done = cli("run", path, "--sensitivities", "--json", "-o", tmp_path / "out")
+    inputs = json.loads(done.out)["sensitivities"]["inputs"]
+    table = fowtio.sensitivities(fowtio.build(path))
+    assert list(inputs) == list(table.index)
+    for name, item in inputs.items():
+        assert item["slopes"] | {"step": item["step"]} == pytest.approx(table.loc[name].to_dict())
+    assert 'id="sensitivities"' in (tmp_path / "out" / "report.html").read_text()
