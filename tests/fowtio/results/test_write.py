@@ -112,7 +112,7 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
         results_of(oc4.model, loads), tmp_path / "out", figures=False, report=False
     )
     files = {p.relative_to(tmp_path / "out").as_posix() for p in written}
-    assert files == {"results.nc", "results.xlsx"}
+    assert files == {"results.nc", "results.xlsx", "used_inputs/oc4.fowt"}
     there = {p for p in (tmp_path / "out").rglob("*") if p.is_file()}
     assert there - set(written) == {tmp_path / "out" / m for m in ("notes.txt", "figures/mine.png")}
 
