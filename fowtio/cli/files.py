@@ -8,7 +8,7 @@ from typing import Annotated, Any
 import typer
 
 from fowtio.alerts import Alert
-from fowtio.cli.options import examples, in_groups, option, presented, refuse_options
+from fowtio.cli.options import examples, in_groups, number_list, option, presented, refuse_options
 from fowtio.report.document import Bullets, Document, Verbatim
 
 app = typer.Typer()
@@ -249,6 +249,7 @@ def check(
     cls=in_groups(
         {
             "Written file": "to target_length",
+            "RAOs of a results.nc": "case channel periods",
             "Hydrodynamic coefficients that are read": _OF_COEFFICIENTS,
         }
     ),
@@ -256,6 +257,8 @@ def check(
         "convert hull.AH1 hull.1",
         "convert main.outb main.csv",
         "convert MAP.dat MoorDyn.dat --depth 200",
+        "convert results.nc raos.csv",
+        "convert results.nc storm.4 --case storm --periods 4:30:0.25",
     ),
 )
 @presented
@@ -266,9 +269,18 @@ def convert(
     ],
     to: Annotated[
         str | None,
-        option("format: wamit, capytaine, map, moordyn, moordyn1, outb, out, csv, netcdf"),
+        option(
+            "format: wamit, capytaine, map, moordyn, moordyn1, outb, out, csv, netcdf, orcaflex"
+        ),
     ] = None,
     target_length: Annotated[float | None, option("ULEN of the WAMIT files written [m]")] = None,
+    case: Annotated[list[str] | None, option("load case, also several times; default: all")] = None,
+    channel: Annotated[
+        list[str] | None, option("channel of a .csv table, also several times; default: all")
+    ] = None,
+    periods: Annotated[
+        str | None, option("wave periods [s] such as 5,8,12 or 4:30:0.5; default: the solved ones")
+    ] = None,
     body: Body = None,
     point: Reference = None,
     points: Points = None,
@@ -286,10 +298,15 @@ def convert(
 
     It converts hydrodynamic coefficients, moorings, time series, metocean records and results of
     fowtio.
+
+    The RAOs of a results.nc become a table (.csv), WAMIT's .4 file, or an OrcaFlex vessel type
+    (.yml). The last two need one load case for each heading.
     """
     from fowtio.formats.convert import convert as change
 
     options = _reader_options(locals())
+    options |= {"case": case or None, "channel": channel or None}
+    options["periods"] = None if periods is None else number_list(periods)
     conversion = change(source, target, to=to, target_length=target_length, **options)
     title = f"{source}: {conversion.read_as}, written as {conversion.written_as}"
     lines = [*map(str, conversion.files), *(f"note: {n}" for n in conversion.notes)]

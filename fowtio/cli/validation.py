@@ -22,6 +22,7 @@ from fowtio.cli.options import (
     presented,
     refuse_options,
 )
+from fowtio.cli.reader_options import reader_options
 from fowtio.report.document import Document
 from fowtio.report.terminal import print_document
 
@@ -33,6 +34,7 @@ app = typer.Typer()
         "compare small.fowt large.fowt",
         "compare my_study/oc4.fowt main.outb --case storm",
         "compare results/old results/new",
+        "compare hull.AH1 hull.1 --read 2:length=10",
     )
 )
 @presented
@@ -42,7 +44,8 @@ def compare(
         list[Path],
         typer.Argument(
             help="two or more: studies (.fowt), decks (.fst), folders of results, time series "
-            "(OpenFAST, HAWC2, Bladed, CSV, Excel), tables of spectra"
+            "(OpenFAST, HAWC2, Bladed, CSV, Excel), tables of spectra; or files of hydrodynamic "
+            "coefficients"
         ),
     ],
     out: Annotated[Path | None, folder_option("results/comparison")] = None,
@@ -52,6 +55,15 @@ def compare(
     discard: Annotated[
         float | None, option("initial transient to discard [s]; default: 600, at most a quarter")
     ] = None,
+    read: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="N:NAME=VALUE",
+            help="what the Nth coefficient file does not state, also several times: length, point, "
+            "crest, density, gravity, depth, volume, mass, centre, body, draught, frequency, "
+            "repair",
+        ),
+    ] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
 ) -> Document:
@@ -59,8 +71,12 @@ def compare(
 
     A model is analysed in the conditions of the first time series. With folders of time series, the
     report is that of fowtio validate.
+
+    Files of hydrodynamic coefficients are brought to the origin and compared with the first file.
     """
     from fowtio.report.folder import write_document
+    from fowtio.validation.compare.coefficient_report import coefficient_document
+    from fowtio.validation.compare.coefficients import are_coefficients
     from fowtio.validation.compare.report import comparison_document
     from fowtio.validation.compare.side_by_side import compare, is_model
     from fowtio.validation.report import reported_early, validation_document
@@ -68,6 +84,12 @@ def compare(
 
     folder = output_folder(out, "comparison")
     write = partial(write_document, folder=folder, figures=figures, images=images)
+    if are_coefficients(sources):
+        refuse_options(context, "case discard", "it is not for coefficient files")
+        comparison = compare(sources, read=reader_options(read or (), len(sources)))
+        return write(coefficient_document(comparison, [f"--read={text}" for text in read or ()]))
+
+    refuse_options(context, "read", "it is for files of hydrodynamic coefficients")
     models = [path for path in sources if is_model(path)]
     # A folder without results.nc holds time series, against which a single model is validated.
     if len(models) == 1 and any(p.is_dir() and not (p / "results.nc").exists() for p in sources):

@@ -20,6 +20,8 @@ from fowtio.formats.metocean.record import METOCEAN, metocean_problems, write_me
 from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring, read_moordyn, write_moordyn
 from fowtio.formats.openfast.output import write_out, write_outb
+from fowtio.formats.raos.table import rao_table
+from fowtio.formats.raos.writers import write_orcaflex_motions, write_rao_csv, write_wamit_motions
 from fowtio.formats.registry import recognise
 from fowtio.formats.results import RESULTS, without_complex
 from fowtio.formats.series.netcdf import write_series_netcdf
@@ -31,6 +33,12 @@ from model.mooring.network import MooringSystem
 
 _WATER = {"density": (1025.0, "kg/m3"), "gravity": (9.80665, "m/s2"), "depth": (np.inf, "m")}
 _Written = tuple[list[Path], list[str]]
+_RESULT_OPTIONS = {  # by what is written
+    "folder": (),
+    "csv": ("case", "periods", "point", "channel"),
+    "wamit": ("case", "periods", "point", "target_length"),
+    "orcaflex": ("case", "periods", "point"),
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -78,10 +86,12 @@ def convert(
         File, stem of a WAMIT set, or folder to write; its suffix tells the format.
     to : str, optional
         The format where the suffix does not tell it: wamit, capytaine; map, moordyn (version 2),
-        moordyn1; outb, out, csv, netcdf.
+        moordyn1; outb, out, csv, netcdf; orcaflex.
     **options
         Those of `read_hydro` and `target_length` (WAMIT's ULEN to write) for
-        coefficients; `depth`, `gravity`, `density` for moorings.
+        coefficients; `depth`, `gravity`, `density` for moorings. The RAOs of a results.nc, as a
+        .csv, .4 or .yml file, take `case` and `channel` (one name or several), `periods` [s],
+        `target_length`, and `point` (ElastoDyn's reference point [m], for results of 1.0.0).
 
     Returns
     -------
@@ -98,9 +108,13 @@ def convert(
     Examples
     --------
     >>> fowtio.convert("my_study/reference/decay_heave.outb", "decay_heave.csv").files
+    >>> fowtio.write_results(fowtio.run_study("my_study/oc4.fowt"), "solved", figures=False)
+    >>> fowtio.convert("solved/results.nc", "storm.4", case="storm", periods=range(4, 31)).notes
     """
     source, target = Path(source), Path(target)
     options = {name: value for name, value in options.items() if value is not None}
+    if (source / "results.nc").is_file():
+        source /= "results.nc"
     read_as = recognise(source).name
     family = _HYDRO if is_hydro(source) else _FAMILIES.get(read_as)
     if family is None:
@@ -113,6 +127,8 @@ def convert(
         if option not in family.options:
             expected = f"options of {family.name}: {', '.join(family.options) or 'none'}"
             raise FormatError(source, None, expected, option, f"{read_as} has no {option}")
+    if not 0 < (length := options.get("target_length", 1.0)) < np.inf:
+        raise FormatError(target, None, "a --target-length above 0", f"{length:g}")
     # files of a WAMIT set belong together whatever their suffix
     stem = wamit_stem if written_as == "wamit" else Path
     if stem(source).resolve() == stem(target).resolve():
@@ -158,8 +174,6 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     length = options.pop("target_length", None)
     if to == "capytaine" and length is not None:
         raise FormatError(target, None, "no length scale for a Capytaine file", "--target-length")
-    if length is not None and not length > 0:
-        raise FormatError(target, None, "a --target-length above 0", f"{length:g}")
     hydro = read_hydro(source, **options)
 
     assumed = [name for name in hydro_options(source) if name not in options]
@@ -283,6 +297,35 @@ def _convert_metocean(source: Path, target: Path, to: str, options: dict[str, An
 
 
 def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
+    """Write the RAOs of results as one file, or all their variables as a folder of tables."""
+    is_folder = to == "csv" and target.suffix.lower() != ".csv"
+    kind = "folder" if is_folder else to
+    for option in options:
+        if option not in _RESULT_OPTIONS[kind]:
+            name = f"--{option.replace('_', '-')}"
+            hint = "The RAOs go to a .csv, .4 or .yml file; --channel is for .csv, and ULEN for .4"
+            raise FormatError(target, None, f"no {name} for this target", hint=hint)
+    return (
+        _write_variables(source, target) if is_folder else _write_raos(source, target, to, options)
+    )
+
+
+def _write_raos(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
+    """Write the RAOs of results in the format `to`; return the file and notes on its grid."""
+    length = options.pop("target_length", 1.0)
+    if to == "csv":
+        table = rao_table(source, **options)
+        files, notes = write_rao_csv(table, target)
+    else:
+        table = rao_table(source, motions_only=True, **options)
+        if to == "wamit":
+            files, notes = write_wamit_motions(table, target, length)
+        else:
+            files, notes = write_orcaflex_motions(table, target)
+    return files, [table.extent, *table.notes, *notes]
+
+
+def _write_variables(source: Path, target: Path) -> _Written:
     """Write every variable of results as a long table, one CSV file each."""
     if target.is_file():
         raise FormatError(target, None, "a folder to write tables into", "a file")
@@ -336,6 +379,10 @@ _FAMILIES = {
         convert=_convert_metocean,
     ),
     RESULTS.name: _FormatFamily(
-        name="results", options=(), suffixes={"": "csv"}, targets=("csv",), convert=_convert_results
+        name="results",
+        options=("case", "channel", "periods", "point", "target_length"),
+        suffixes={"": "csv", ".csv": "csv", ".4": "wamit", ".yml": "orcaflex", ".yaml": "orcaflex"},
+        targets=("csv", "wamit", "orcaflex"),
+        convert=_convert_results,
     ),
 }

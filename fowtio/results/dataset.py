@@ -85,6 +85,7 @@ def study_dataset(
             gravity=operating_points.model.gravity,
             water_density=operating_points.model.density,
             water_depth=operating_points.model.depth,
+            reference_point=operating_points.model.reference_point,
         )
     )
 

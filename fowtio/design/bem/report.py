@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.atomic import path_inside, safe_name
-from fowtio.design.bem.compare import Difference, compare
 from fowtio.design.bem.database import read_plan, write_database
 from fowtio.design.bem.family import DatabasePlan, solve_plan
 from fowtio.design.bem.solution import BemSolution, solve_hull
@@ -27,7 +25,9 @@ from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.hull.meshes import closed_form, hull_meshes
 from fowtio.study.hull.panels import whole
+from fowtio.validation.compare.coefficient_report import difference_data, difference_table
 from model.hydro.coefficients import HydroCoefficients
+from model.hydro.differences import coefficient_differences
 
 _MESH_CHANGE = {  # quantity, and unit of 10³ SI units
     "A11": ("Surge added mass", "t"),
@@ -77,10 +77,10 @@ def _reference_hydro(hull: HullFile, path: Path) -> HydroCoefficients:
 def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Document:
     """Return the report of a solved hull, compared with `reference` if there is one."""
     hull, hydro = solution.hull, solution.hydro
-    differences = [] if reference is None else compare(hydro, reference)
+    differences = [] if reference is None else coefficient_differences(hydro, reference)
     hydrostatics = _hydrostatic_table(solution)
     convergence = _convergence_table(solution)
-    compared = _difference_table(differences)
+    compared = difference_table("Differences from the reference", differences)
     checks = Rows("Numerical checks", _checks(solution))
     return Document(
         name="bem",
@@ -100,7 +100,8 @@ def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Doc
         ],
         drawings=lambda: [_mesh_drawing(hull), coefficient_drawing(hydro, reference)],
         attachments={"coefficients": lambda path: write_hull_hydro(solution, path.parent)},
-        data=_data(solution) | ({"comparison": differences} if differences else {}),
+        data=_data(solution)
+        | ({"comparison": difference_data(differences)} if differences else {}),
     )
 
 
@@ -202,20 +203,6 @@ def _checks(solution: BemSolution) -> list[tuple[str, str]]:
         ),
         ("Damping, hull pressure against Haskind", f"{damping}, of the peak"),
     ]
-
-
-def _difference_table(differences: Sequence[Difference]) -> Table | None:
-    """Return the table of differences from the reference; None without any."""
-    cells: dict[str, list] = {
-        "Coefficient": [d.name for d in differences],
-        "Largest difference [%]": [100 * d.largest for d in differences],
-        "At frequency [rad/s:.2f]": [d.frequency for d in differences],
-        "Mean difference [%]": [100 * d.mean for d in differences],
-        "Relative to": [d.share_of for d in differences],
-    }
-    note = "A is the added mass, B the radiation damping at its peaks, and X the wave excitation."
-    table = table_of("differences", "Differences from the reference", cells, note)
-    return table if differences else None
 
 
 def _limits(solution: BemSolution) -> list[str]:

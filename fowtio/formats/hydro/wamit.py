@@ -752,19 +752,26 @@ def _radiation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
 def _excitation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
     """Return the lines of a .3 file for ULEN = `length` [m].
 
-    A line has period, heading, mode, modulus, phase, real part and imaginary part. Forces are
-    divided by ρ g L² and moments by ρ g L³.
+    Forces are divided by ρ g L² and moments by ρ g L³.
     """
     assert hydro.heading is not None
     force = hydro.excitation / (hydro.density * hydro.gravity * length ** (2.0 + _ROTATIONS))
-    modulus, phase = np.abs(force), np.degrees(np.angle(force))
+    return polar_rows(2 * np.pi / hydro.omega, np.degrees(hydro.heading), force)
+
+
+def polar_rows(periods: np.ndarray, headings: np.ndarray, values: np.ndarray) -> list[str]:
+    """Return the lines of a .3 or .4 file with non-dimensional values (headings, periods, 6).
+
+    A line has period [s], heading [deg], mode, modulus, phase, real part and imaginary part.
+    """
+    modulus, phase = np.abs(values), np.degrees(np.angle(values))
     rows = []
-    for n, period in enumerate(2 * np.pi / hydro.omega):
-        for m, heading in enumerate(np.degrees(hydro.heading)):
+    for n, period in enumerate(periods):
+        for m, heading in enumerate(headings):
             rows += [
                 f" {period:13.6E} {heading:13.6E} {mode + 1:5d} {modulus[m, n, mode]:13.6E}"
-                f" {phase[m, n, mode]:13.6E} {force[m, n, mode].real:13.6E}"
-                f" {force[m, n, mode].imag:13.6E}"
+                f" {phase[m, n, mode]:13.6E} {values[m, n, mode].real:13.6E}"
+                f" {values[m, n, mode].imag:13.6E}"
                 for mode in range(6)
             ]
     return rows

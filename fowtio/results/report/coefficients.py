@@ -1,18 +1,48 @@
-"""Drawing of the added mass, radiation damping and wave excitation of a hull."""
+"""Drawings of the added mass, radiation damping and wave excitation of hulls."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+
 import numpy as np
 
-from fowtio.report.chart import DASHED, INK, Chart, Curve, linear_axis, single_panel
+from fowtio.report.chart import (
+    COLOURS,
+    DASH_DOTTED,
+    DASHED,
+    DOTTED,
+    PHASE,
+    SOLID,
+    Chart,
+    Curve,
+    Panel,
+    linear_axis,
+    single_panel,
+    without_jumps,
+)
 from fowtio.report.drawing import Drawing
-from model.hydro.coefficients import HydroCoefficients, excitation_at
+from model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
+from model.hydro.differences import ADDED_MASS, DAMPING, EXCITATION, Coefficient
 
-COEFFICIENT_TITLES = {  # of surge, heave and pitch, in 10⁶ SI units
-    "added_mass": ("A11 [10³ t]", "A33 [10³ t]", "A55 [10³ t m²]"),
-    "damping": ("B11 [MN s/m]", "B33 [MN s/m]", "B55 [MN m s]"),
-    "excitation": ("|X1| [MN/m]", "|X3| [MN/m]", "|X5| [MN m/m]"),
+_UNITS = {  # 10⁶ SI units, by the number of rotations among the motions of a coefficient
+    ADDED_MASS: ("10³ t", "10³ t m", "10³ t m²"),
+    DAMPING: ("MN s/m", "MN s", "MN m s"),
+    EXCITATION: ("MN/m", "MN m/m"),
 }
+_DASHES = (SOLID, DASHED, DOTTED, DASH_DOTTED)  # curves that coincide remain visible
+_MAIN = {  # surge, heave and pitch
+    "added_mass": [Coefficient(ADDED_MASS, (k, k)) for k in (0, 2, 4)],
+    "damping": [Coefficient(DAMPING, (k, k)) for k in (0, 2, 4)],
+    "excitation": [Coefficient(EXCITATION, (k,)) for k in (0, 2, 4)],
+}
+
+
+def _title(coefficient: Coefficient) -> str:
+    name = f"|{coefficient.name}|" if coefficient.part == EXCITATION else coefficient.name
+    return f"{name} [{_UNITS[coefficient.part][coefficient.rotations]}]"
+
+
+COEFFICIENT_TITLES = {part: tuple(map(_title, items)) for part, items in _MAIN.items()}
 
 
 def coefficient_drawing(
@@ -21,38 +51,63 @@ def coefficient_drawing(
     """Draw the coefficients of surge, heave and pitch, and those of a reference."""
     # The excitation is drawn for the heading of the data that is nearest to zero.
     heading = 0.0 if hydro.heading is None else hydro.heading[np.abs(hydro.heading).argmin()]
-    of_hull = _coefficients(hydro, heading)
-    of_reference = {} if reference is None else _coefficients(reference, heading)
-    panels = []
-    for title, values in of_hull.items():
-        curves = [Curve(x=hydro.omega, y=values, label="this hull")]
-        if reference is not None and title in of_reference:
-            in_range = reference.omega <= hydro.omega[-1]
-            x, y = reference.omega[in_range], of_reference[title][in_range]
-            curves.append(Curve(x=x, y=y, label="reference", colour=INK, dash=DASHED))
-        axis = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
-        panels.append(single_panel(title, curves, "Frequency [rad/s]", axis))
+    hulls = {"this hull": hydro} | ({} if reference is None else {"reference": reference})
+    main = [coefficient for items in _MAIN.values() for coefficient in items]
     return Drawing(
         name="coefficients",
         group="hull",
         title="Coefficients of surge, heave and pitch",
         caption="Added mass A, radiation damping B, and excitation X per wave amplitude at the "
         f"heading {np.degrees(heading):g}°.",
-        figure=Chart(panels=panels, columns=3),
+        figure=Chart(panels=overlays(hulls, main, heading, hydro.omega[-1]), columns=3),
     )
 
 
-def _coefficients(hydro: HydroCoefficients, heading: float) -> dict[str, np.ndarray]:
-    """Return the curves of `COEFFICIENT_TITLES`; the excitation only if the data have a heading."""
-    parts = {
-        "added_mass": np.diagonal(hydro.added_mass, axis1=1, axis2=2),
-        "damping": np.diagonal(hydro.radiation_damping, axis1=1, axis2=2),
-    }
-    if hydro.heading is not None and hydro.heading[0] <= heading <= hydro.heading[-1]:
-        parts["excitation"] = np.abs(excitation_at(hydro, hydro.omega, heading))
-    surge_heave_pitch = 0, 2, 4
-    return {
-        title: 1e-6 * values[:, k]
-        for part, values in parts.items()
-        for k, title in zip(surge_heave_pitch, COEFFICIENT_TITLES[part], strict=True)
-    }
+def overlays(
+    hulls: Mapping[str, HydroCoefficients],
+    coefficients: Sequence[Coefficient],
+    heading: float = 0.0,
+    highest: float = np.inf,
+    *,
+    phase: bool = False,
+) -> list[Panel]:
+    """Return a panel for each coefficient, with a curve for each of the labelled hulls that has it.
+
+    The excitation is that at a `heading` [rad], as its amplitude or its `phase`. The curves end at
+    the `highest` frequency [rad/s].
+    """
+    panels = []
+    for coefficient in coefficients:
+        curves = []
+        for k, (label, hydro) in enumerate(hulls.items()):
+            shown = hydro.omega <= highest
+            if (values := _values(hydro, coefficient, heading)) is None or not shown.any():
+                continue
+            if phase:
+                y = without_jumps(np.angle(values, deg=True))
+            else:
+                y = 1e-6 * (np.abs(values) if coefficient.part == EXCITATION else values)
+            colour, dash = COLOURS[k % len(COLOURS)], _DASHES[k % len(_DASHES)]
+            curves.append(
+                Curve(x=hydro.omega[shown], y=y[shown], label=label, colour=colour, dash=dash)
+            )
+        if curves:
+            title = f"Phase of {coefficient.name}" if phase else _title(coefficient)
+            axis = (
+                PHASE if phase else linear_axis(np.concatenate([c.y for c in curves]), zero=False)
+            )
+            panels.append(single_panel(title, curves, "Frequency [rad/s]", axis))
+    return panels
+
+
+def _values(
+    hydro: HydroCoefficients, coefficient: Coefficient, heading: float
+) -> np.ndarray | None:
+    """Return a coefficient at the frequencies of the data; None if they lack the heading [rad]."""
+    if coefficient.part == ADDED_MASS:
+        return hydro.added_mass[:, *coefficient.motions]
+    if coefficient.part == DAMPING:
+        return hydro.radiation_damping[:, *coefficient.motions]
+    if hydro.heading is None or not headings_cover(hydro, heading):
+        return None
+    return excitation_at(hydro, hydro.omega, heading)[:, *coefficient.motions]

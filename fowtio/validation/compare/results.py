@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 
 from fowtio.alerts import Alert
 from fowtio.report.table import Table
 from fowtio.results.labelled import Plots
 from fowtio.validation.compare.sources import ComparedSource, Side
 from model.describe import brief_repr
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.differences import CoefficientDifference
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -59,13 +62,20 @@ class Comparison:
     alerts : tuple of Alert
         Where the conditions of the sources differ.
     tables : tuple of Table
-        Sources, natural periods and the statistics of the main channels.
+        Sources, natural periods and the statistics of the main channels. For coefficient files:
+        the sources, and the largest differences.
+    coefficients : mapping of str to HydroCoefficients
+        For coefficient files, which have no `cases`: their content by label, as it was compared.
+    differences : mapping of str to tuple of CoefficientDifference
+        For each coefficient file but the first: its differences from the first, the largest first.
     """
 
     sources: tuple[ComparedSource, ...]
     cases: tuple[CaseComparison, ...]
     alerts: tuple[Alert, ...]
     tables: tuple[Table, ...] = ()
+    coefficients: Mapping[str, HydroCoefficients] = field(default_factory=dict)
+    differences: Mapping[str, tuple[CoefficientDifference, ...]] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
@@ -75,5 +85,5 @@ class Comparison:
         return tuple(source.label for source in self.sources)
 
     def _repr_html_(self) -> str:
-        """Return natural periods and statistics as HTML, for notebooks."""
+        """Return the tables as HTML, for notebooks."""
         return "\n".join(table._repr_html_() for table in self.tables)

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import combinations
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -16,6 +17,11 @@ from fowtio.report.quantities import unique_labels
 from fowtio.results.study_results import StudyResults
 from fowtio.study.references import Reference
 from fowtio.study.study_file import load
+from fowtio.validation.compare.coefficients import (
+    are_coefficients,
+    compare_coefficients,
+    file_labels,
+)
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import (
@@ -42,9 +48,10 @@ def compare(
     *,
     case: str | None = None,
     discard: float | None = None,
+    read: Sequence[Mapping[str, Any]] = (),
     progress: Progress | None = None,
 ) -> Comparison:
-    """Compare studies, decks, results, time series and spectra of other programs.
+    """Compare studies, decks, results, time series and spectra, or hydrodynamic coefficients.
 
     Parameters
     ----------
@@ -57,6 +64,9 @@ def compare(
         is taken.
     discard : float, optional
         Start of time series that is left out [s].
+    read : sequence of mapping, optional
+        For each coefficient file, what it does not state: options of `read_hydro`, such as
+        ``[{}, {"length": 10.0}]``, and `crest`, the x and y [m] to which its wave phases refer.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
 
@@ -64,6 +74,7 @@ def compare(
     -------
     Comparison
         The `sources`, their results side by side in `cases`, and `tables` and `alerts`.
+        Coefficient files have `differences` instead of `cases`.
 
     Raises
     ------
@@ -74,17 +85,26 @@ def compare(
     --------
     >>> decks = {"MAP++": "my_study/input/oc4.fst", "MoorDyn": "my_study/input/moordyn.fst"}
     >>> fowtio.compare(decks).cases[0].plot.rao("PtfmSurge")
+    >>> fowtio.convert("my_study/input/hydro/oc4.1", "hull.nc")
+    >>> fowtio.compare(["my_study/input/hydro/oc4.1", "hull.nc"]).differences["hull.nc"][0]
     """
     if len(paths) < 2:
         raise ModelError("a comparison needs at least two studies or files")
     if not isinstance(paths, Mapping):
         for path in paths:
             require_type("a source", path, str | Path, "a path; pass results as {label: results}")
-        paths = dict(zip(unique_labels(paths), paths, strict=True))
+        labels = file_labels(paths) if are_coefficients(paths) else unique_labels(paths)
+        paths = dict(zip(labels, paths, strict=True))
     for item in paths.values():
         expected = "a path or the results of analyse; for saved results, give their folder"
         require_type("a source", item, str | Path | StudyResults, expected)
     items = {str(label): item for label, item in paths.items()}
+    if are_coefficients(list(items.values())):
+        if case is not None or discard is not None:
+            raise ModelError("coefficient files have neither load cases nor a time to discard")
+        return compare_coefficients({label: Path(str(p)) for label, p in items.items()}, read)
+    if any(read):
+        raise ModelError("--read is for files of hydrodynamic coefficients, but none is compared")
     references = _references(items.values(), case)
     sources = _sources(items, references, case, discard)
     cases = tuple(_cases(sources, case, recorded={row.case for row in references.values()}))

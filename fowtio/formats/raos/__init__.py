@@ -1,0 +1,1 @@
+"""RAOs for other programs: a `table` from the results of a study, and its `writers`."""
