@@ -108,8 +108,7 @@ def convert(
     Examples
     --------
     >>> fowtio.convert("my_study/reference/decay_heave.outb", "decay_heave.csv").files
-    >>> fowtio.write_results(fowtio.run_study("my_study/oc4.fowt"), "solved", figures=False)
-    >>> fowtio.convert("solved/results.nc", "storm.4", case="storm", periods=range(4, 31)).notes
+    >>> fowtio.convert("results.nc", "storm.4", case="storm", periods=[8, 12])  # doctest: +SKIP
     """
     source, target = Path(source), Path(target)
     options = {name: value for name, value in options.items() if value is not None}

@@ -103,6 +103,10 @@ def read_orcaflex(
         choose_body(path, draught, [_get(path, d, "Name") for d in draughts], "draught")
     ]
 
+    if "DisplacementRAOs" in draught_data and "LoadRAOs" not in draught_data:
+        hint = "fowtio writes displacement RAOs, but reads only hydrodynamic coefficients"
+        raise FormatError(path, None, "a vessel type with load RAOs", "displacement RAOs", hint)
+
     density = _KILO * _number(path, _get(path, tree, "Environment", "Density"))
     depth = _number(path, _get(path, tree, "Environment", "WaterDepth")) if depth is None else depth
     to_omega = _frequency(path, vessel)

@@ -104,10 +104,11 @@ def _values(
     hydro: HydroCoefficients, coefficient: Coefficient, heading: float
 ) -> np.ndarray | None:
     """Return a coefficient at the frequencies of the data; None if they lack the heading [rad]."""
-    if coefficient.part == ADDED_MASS:
-        return hydro.added_mass[:, *coefficient.motions]
-    if coefficient.part == DAMPING:
-        return hydro.radiation_damping[:, *coefficient.motions]
+    if coefficient.part != EXCITATION:
+        row, column = coefficient.motions
+        matrices = hydro.added_mass if coefficient.part == ADDED_MASS else hydro.radiation_damping
+        return matrices[:, row, column]
     if hydro.heading is None or not headings_cover(hydro, heading):
         return None
-    return excitation_at(hydro, hydro.omega, heading)[:, *coefficient.motions]
+    (motion,) = coefficient.motions
+    return excitation_at(hydro, hydro.omega, heading)[:, motion]

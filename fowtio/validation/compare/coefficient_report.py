@@ -188,8 +188,13 @@ def _drawn_entries(comparison: Comparison, part: str) -> list[Coefficient]:
     """Return the diagonal of a matrix, surge-pitch, sway-roll, and the couplings that differ."""
     found = _compared(comparison, part)
     main = [Coefficient(part, motions) for motions in (*((k, k) for k in range(6)), (0, 4), (1, 3))]
-    differing = [c for c, d in found.items() if c not in main and abs(d.largest) > _DRAWN]
-    return [c for c in main if c in found] + differing[:_COUPLINGS]
+    drawn = {frozenset(c.motions): c for c in main if c in found}
+    most = len(drawn) + _COUPLINGS
+    for coefficient, difference in found.items():
+        if abs(difference.largest) > _DRAWN and len(drawn) < most:
+            drawn.setdefault(frozenset(coefficient.motions), coefficient)  # A35 or A53, not both
+    # The entry that the report names is always drawn.
+    return list(dict.fromkeys([*drawn.values(), *list(found)[:1]]))
 
 
 def _drawn_headings(

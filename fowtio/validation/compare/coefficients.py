@@ -87,7 +87,9 @@ def compare_coefficients(
     ]
     # Every reader refers its file to the origin. Files may need a value that another one states.
     first_reading = [_read(file, {}) for file in files]
-    sets, sources, alerts = {}, [], []
+    files = [_with_depth(file, hydro) for file, hydro in zip(files, first_reading, strict=True)]
+    sets: dict[str, HydroCoefficients] = {}
+    sources, alerts = [], list[Alert]()
     for file, hydro in zip(files, first_reading, strict=True):
         borrowed, notes = _borrowed(file, files, first_reading)
         hydro = _read(file, borrowed) if borrowed else hydro
@@ -139,6 +141,12 @@ def _read(file: _File, borrowed: Mapping[str, float]) -> HydroCoefficients:
     return replace(hydro, excitation=phase_to_origin(hydro.excitation, hydro.heading, k, point))
 
 
+def _with_depth(file: _File, hydro: HydroCoefficients) -> _File:
+    """Return a file with the depth that it states; OrcaFlex's files also take that option."""
+    is_stated = file.lacks("depth") and np.isfinite(hydro.depth)
+    return file._replace(given={**file.given, "depth": hydro.depth}) if is_stated else file
+
+
 def _borrowed(
     file: _File, files: Sequence[_File], sets: Sequence[HydroCoefficients]
 ) -> tuple[dict[str, float], list[str]]:
@@ -153,9 +161,13 @@ def _borrowed(
             value = getattr(hydro, name)
             if value is not None and (name == "volume" or not other.lacks(name)):
                 values[name] = value
-                notes.append(f"{name} taken as {value:g} {_UNITS[name]}, as in {other.label}")
+                notes.append(f"{name} taken as {_amount(name, value)}, as in {other.label}")
                 break
     return values, notes
+
+
+def _amount(name: str, value: float) -> str:
+    return f"{value:g} {_UNITS[name]}" if np.isfinite(value) else "infinite"
 
 
 def _in_density(hydro: HydroCoefficients, density: float) -> HydroCoefficients:
@@ -168,7 +180,7 @@ def _in_density(hydro: HydroCoefficients, density: float) -> HydroCoefficients:
 def _assumptions(file: _File, hydro: HydroCoefficients, borrowed: Mapping[str, float]) -> list[str]:
     """Return what was assumed or repaired when a file was read."""
     notes = [
-        f"{name} taken as {getattr(hydro, name):g} {_UNITS[name]}, because no file gives it"
+        f"{name} taken as {_amount(name, getattr(hydro, name))}, because no file gives it"
         for name in ("density", "gravity", "depth")
         if file.lacks(name) and name not in borrowed
     ]
@@ -216,13 +228,15 @@ def _other_water(pair: Mapping[str, HydroCoefficients]) -> Iterator[Alert]:
     for name in ("depth", "gravity"):
         one, other = (getattr(hydro, name) for hydro in pair.values())
         if not np.isclose(one, other, rtol=SAME_WATER):
-            values = ", ".join(f"{label} {getattr(h, name):g}" for label, h in pair.items())
+            values = ", ".join(
+                f"{label} {_amount(name, getattr(h, name))}" for label, h in pair.items()
+            )
             yield Alert(
                 severity=WARNING,
                 code="conditions_differ",
                 kind=f"{name} {values}",
-                message=f"A part of the differences may come from the {name} of the two runs"
-                f" [{_UNITS[name]}]: {values}.",
+                message=f"A part of the differences may come from the {name} of the two runs:"
+                f" {values}.",
             )
 
 

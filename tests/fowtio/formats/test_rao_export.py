@@ -218,6 +218,8 @@ def test_every_file_states_its_facts_and_keeps_text_as_text(raft, tmp_path):
     vessel = yaml.safe_load((tmp_path / "results.yml").read_text("utf-8"))["VesselTypes"][0]
     assert vessel["Draughts"][0]["DisplacementRAOs"]["RAOOrigin"] == POINT.tolist()
     assert fowtio.read(tmp_path / "results.4").raos.shape == (2, 10, 6)
+    with pytest.raises(FormatError, match="load RAOs"):
+        fowtio.read(tmp_path / "results.yml")
 
 
 def test_load_cases_with_the_same_heading_need_a_choice(raft, tmp_path):

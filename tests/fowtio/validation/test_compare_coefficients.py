@@ -15,7 +15,7 @@ from model.conventions import weight_stiffness
 from model.hydro.differences import coefficient_differences
 from tests.support import ROOT
 from tests.support.hydro_samples import synthetic
-from tests.support.hydro_writers import ah1_text, seen_from
+from tests.support.hydro_writers import ah1_text, orcaflex_text, seen_from
 from validation.tools.third_party import SHARED
 
 DIGITS = 1e-5  # WAMIT's files have seven digits, and moving them adds up several entries
@@ -95,6 +95,15 @@ def test_a_file_about_another_point_and_crest(original, tmp_path):
     found, _ = differences(original, path, {"point": point})
     assert {name[0] for name, d in found.items() if abs(d.largest) > DIGITS} == {"X"}
     assert found["X3"].value == pytest.approx(found["X3"].reference, rel=DIGITS)  # only the phase
+
+
+def test_the_depth_of_an_orcaflex_file_is_its_own(tmp_path):
+    source = tmp_path / "hull.yml"
+    source.write_text(orcaflex_text(synthetic()), "utf-8")
+    fowtio.convert(source, tmp_path / "copy.1")
+    comparison = fowtio.compare([source, tmp_path / "copy.1"])
+    assert comparison.coefficients["copy.1"].depth == 80
+    assert not comparison.alerts
 
 
 def test_another_density_is_no_difference(original, tmp_path):
