@@ -33,7 +33,7 @@ _COUPLING_NOISE = 1e-2  # of √(M_ii M_jj); and of the largest force or moment,
 _WEAK = 0.1  # of the same; a weaker coupling or force is measured against this fraction instead
 
 
-class Coefficient(NamedTuple):
+class HydroEntry(NamedTuple):
     """An entry of a matrix or a force, by its part and the indices of its motions.
 
     `limit` is "0" or "inf" for the added mass at zero or infinite frequency.
@@ -85,7 +85,7 @@ class CoefficientDifference:
         The lead of the excitation on its reference there [rad].
     """
 
-    coefficient: Coefficient
+    coefficient: HydroEntry
     largest: float
     mean: float
     scale: float
@@ -221,7 +221,7 @@ def _of_matrices(
     np.fill_diagonal(floor, noise_of_diagonal)
     for i, j in np.argwhere((size_in_either > noise) & (floor > 0)).tolist():
         scale = _scale(size[i, j], size_in_either[i, j], floor[i, j])
-        coefficient = Coefficient(part, (i, j), limit)
+        coefficient = HydroEntry(part, (i, j), limit)
         yield _difference(coefficient, values[:, i, j], reference[:, i, j], scale, omega)
 
 
@@ -234,7 +234,7 @@ def _of_forces(
     of_kind = _size_of_kind(size if size.any() else size_in_either, length)
     for k in np.flatnonzero((size_in_either > _COUPLING_NOISE * of_kind) & (of_kind > 0)).tolist():
         scale = _scale(size[k], size_in_either[k], _WEAK * of_kind[k])
-        coefficient = Coefficient(EXCITATION, (k,))
+        coefficient = HydroEntry(EXCITATION, (k,))
         yield _difference(coefficient, values[..., k], reference[..., k], scale, omega, heading)
 
 
@@ -244,7 +244,7 @@ def _scale(size: float, size_in_either: float, floor: float) -> float:
 
 
 def _difference(
-    coefficient: Coefficient,
+    coefficient: HydroEntry,
     values: NDArray,
     reference: NDArray,
     scale: float,

@@ -22,7 +22,7 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
-from model.hydro.differences import ADDED_MASS, DAMPING, EXCITATION, Coefficient
+from model.hydro.differences import ADDED_MASS, DAMPING, EXCITATION, HydroEntry
 
 _UNITS = {  # 10⁶ SI units, by the number of rotations among the motions of a coefficient
     ADDED_MASS: ("10³ t", "10³ t m", "10³ t m²"),
@@ -31,13 +31,13 @@ _UNITS = {  # 10⁶ SI units, by the number of rotations among the motions of a 
 }
 _DASHES = (SOLID, DASHED, DOTTED, DASH_DOTTED)  # curves that coincide remain visible
 _MAIN = {  # surge, heave and pitch
-    "added_mass": [Coefficient(ADDED_MASS, (k, k)) for k in (0, 2, 4)],
-    "damping": [Coefficient(DAMPING, (k, k)) for k in (0, 2, 4)],
-    "excitation": [Coefficient(EXCITATION, (k,)) for k in (0, 2, 4)],
+    "added_mass": [HydroEntry(ADDED_MASS, (k, k)) for k in (0, 2, 4)],
+    "damping": [HydroEntry(DAMPING, (k, k)) for k in (0, 2, 4)],
+    "excitation": [HydroEntry(EXCITATION, (k,)) for k in (0, 2, 4)],
 }
 
 
-def _title(coefficient: Coefficient) -> str:
+def _title(coefficient: HydroEntry) -> str:
     name = f"|{coefficient.name}|" if coefficient.part == EXCITATION else coefficient.name
     return f"{name} [{_UNITS[coefficient.part][coefficient.rotations]}]"
 
@@ -65,7 +65,7 @@ def coefficient_drawing(
 
 def overlays(
     hulls: Mapping[str, HydroCoefficients],
-    coefficients: Sequence[Coefficient],
+    coefficients: Sequence[HydroEntry],
     heading: float = 0.0,
     highest: float = np.inf,
     *,
@@ -100,9 +100,7 @@ def overlays(
     return panels
 
 
-def _values(
-    hydro: HydroCoefficients, coefficient: Coefficient, heading: float
-) -> np.ndarray | None:
+def _values(hydro: HydroCoefficients, coefficient: HydroEntry, heading: float) -> np.ndarray | None:
     """Return a coefficient at the frequencies of the data; None if they lack the heading [rad]."""
     if coefficient.part != EXCITATION:
         row, column = coefficient.motions

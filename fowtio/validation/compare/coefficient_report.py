@@ -25,8 +25,8 @@ from model.hydro.differences import (
     DAMPING,
     EXCITATION,
     STIFFNESS,
-    Coefficient,
     CoefficientDifference,
+    HydroEntry,
     shared_frequencies,
     shared_headings,
 )
@@ -149,10 +149,10 @@ def _findings(comparison: Comparison) -> Iterator[str]:
             )
 
 
-def _compared(comparison: Comparison, part: str) -> dict[Coefficient, CoefficientDifference]:
+def _compared(comparison: Comparison, part: str) -> dict[HydroEntry, CoefficientDifference]:
     """Return the largest difference among the files for each coefficient of a part, by size."""
     found = (d for differences in comparison.differences.values() for d in differences)
-    largest: dict[Coefficient, CoefficientDifference] = {}
+    largest: dict[HydroEntry, CoefficientDifference] = {}
     for difference in sorted(found, key=lambda d: -abs(d.largest)):
         if difference.coefficient.part == part and not difference.coefficient.limit:
             largest.setdefault(difference.coefficient, difference)
@@ -184,10 +184,10 @@ def _drawings(comparison: Comparison) -> Iterator[Drawing]:
         )
 
 
-def _drawn_entries(comparison: Comparison, part: str) -> list[Coefficient]:
+def _drawn_entries(comparison: Comparison, part: str) -> list[HydroEntry]:
     """Return the diagonal of a matrix, surge-pitch, sway-roll, and the couplings that differ."""
     found = _compared(comparison, part)
-    main = [Coefficient(part, motions) for motions in (*((k, k) for k in range(6)), (0, 4), (1, 3))]
+    main = [HydroEntry(part, motions) for motions in (*((k, k) for k in range(6)), (0, 4), (1, 3))]
     drawn = {frozenset(c.motions): c for c in main if c in found}
     most = len(drawn) + _COUPLINGS
     for coefficient, difference in found.items():
@@ -198,8 +198,8 @@ def _drawn_entries(comparison: Comparison, part: str) -> list[Coefficient]:
 
 
 def _drawn_headings(
-    comparison: Comparison, forces: dict[Coefficient, CoefficientDifference]
-) -> dict[float, list[Coefficient]]:
+    comparison: Comparison, forces: dict[HydroEntry, CoefficientDifference]
+) -> dict[float, list[HydroEntry]]:
     """Return the forces to draw by heading [rad]: nearest to zero, and where they differ most."""
     if not forces:
         return {}

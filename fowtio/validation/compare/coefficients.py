@@ -25,8 +25,8 @@ from model.hydro.coefficients import SAME_WATER, HydroCoefficients
 from model.hydro.contents import WEIGHT
 from model.hydro.differences import (
     STIFFNESS,
-    Coefficient,
     CoefficientDifference,
+    HydroEntry,
     coefficient_differences,
     height_shift,
     length_ratio,
@@ -38,7 +38,7 @@ _UNITS = {"density": "kg/m³", "gravity": "m/s²", "depth": "m", "volume": "m³"
 _WEIGHT_EFFECT = 0.02  # of the stiffness in roll or pitch; two meshes differ by less
 
 
-class _File(NamedTuple):
+class _ComparedFile(NamedTuple):
     """A compared file with its number from 1, the user's options, and those that it takes."""
 
     label: str
@@ -82,7 +82,7 @@ def compare_coefficients(
         raise ModelError(f"read needs a list with the options of each of the {len(paths)} files")
     options = options or [{}] * len(paths)
     files = [
-        _File(label, k + 1, path, options[k], hydro_options(path))
+        _ComparedFile(label, k + 1, path, options[k], hydro_options(path))
         for k, (label, path) in enumerate(paths.items())
     ]
     # Every reader refers its file to the origin. Files may need a value that another one states.
@@ -125,7 +125,7 @@ def compare_coefficients(
     return replace(comparison, tables=tuple(summary_tables(comparison)))
 
 
-def _read(file: _File, borrowed: Mapping[str, float]) -> HydroCoefficients:
+def _read(file: _ComparedFile, borrowed: Mapping[str, float]) -> HydroCoefficients:
     """Return the coefficients of a file about the origin, for a wave crest at the origin."""
     log.info(f"reading {file.path}")
     options = {**borrowed, **file.given}
@@ -141,14 +141,14 @@ def _read(file: _File, borrowed: Mapping[str, float]) -> HydroCoefficients:
     return replace(hydro, excitation=phase_to_origin(hydro.excitation, hydro.heading, k, point))
 
 
-def _with_depth(file: _File, hydro: HydroCoefficients) -> _File:
+def _with_depth(file: _ComparedFile, hydro: HydroCoefficients) -> _ComparedFile:
     """Return a file with the depth that it states; OrcaFlex's files also take that option."""
     is_stated = file.lacks("depth") and np.isfinite(hydro.depth)
     return file._replace(given={**file.given, "depth": hydro.depth}) if is_stated else file
 
 
 def _borrowed(
-    file: _File, files: Sequence[_File], sets: Sequence[HydroCoefficients]
+    file: _ComparedFile, files: Sequence[_ComparedFile], sets: Sequence[HydroCoefficients]
 ) -> tuple[dict[str, float], list[str]]:
     """Return the values that a file lacks and another one states, and a note on each."""
     names = [name for name in ("density", "gravity", "depth") if file.lacks(name)]
@@ -177,7 +177,9 @@ def _in_density(hydro: HydroCoefficients, density: float) -> HydroCoefficients:
     return replace(hydro, density=density, **scaled)
 
 
-def _assumptions(file: _File, hydro: HydroCoefficients, borrowed: Mapping[str, float]) -> list[str]:
+def _assumptions(
+    file: _ComparedFile, hydro: HydroCoefficients, borrowed: Mapping[str, float]
+) -> list[str]:
     """Return what was assumed or repaired when a file was read."""
     notes = [
         f"{name} taken as {_amount(name, getattr(hydro, name))}, because no file gives it"
@@ -191,7 +193,7 @@ def _assumptions(file: _File, hydro: HydroCoefficients, borrowed: Mapping[str, f
     return notes + [note.text for note in hydro.notes]
 
 
-def _repairs(file: _File, hydro: HydroCoefficients) -> Iterator[Alert]:
+def _repairs(file: _ComparedFile, hydro: HydroCoefficients) -> Iterator[Alert]:
     """Yield an alert if the compared values are not all those of the file."""
     if repairs := [note.text for note in hydro.notes if note.omega is not None]:
         yield Alert(
@@ -241,7 +243,7 @@ def _other_water(pair: Mapping[str, HydroCoefficients]) -> Iterator[Alert]:
 
 
 def _likely_causes(
-    files: tuple[_File, _File],
+    files: tuple[_ComparedFile, _ComparedFile],
     sets: Mapping[str, HydroCoefficients],
     differences: Sequence[CoefficientDifference],
 ) -> Iterator[Alert]:
@@ -260,7 +262,7 @@ def _likely_causes(
             message = f"Roll and pitch differ as if {file.label} referred to z = {height:.3g} m."
             yield _suggestion(file, "point", message, f"point=0,0,{height:.3g}")
 
-    tilt = (Coefficient(STIFFNESS, (3, 3)), Coefficient(STIFFNESS, (4, 4)))
+    tilt = (HydroEntry(STIFFNESS, (3, 3)), HydroEntry(STIFFNESS, (4, 4)))
     if any(d.coefficient in tilt and abs(d.largest) > _WEIGHT_EFFECT for d in differences):
         for file in files:
             if file.lacks("weight") and sets[file.label].contents.may_include == WEIGHT:
@@ -268,7 +270,7 @@ def _likely_causes(
                 yield _suggestion(file, "weight", message, "mass=KG", "centre=X,Y,Z")
 
 
-def _suggestion(file: _File, kind: str, message: str, *settings: str) -> Alert:
+def _suggestion(file: _ComparedFile, kind: str, message: str, *settings: str) -> Alert:
     options = " ".join(f"--read {file.number}:{setting}" for setting in settings)
     return Alert(
         severity=WARNING,

@@ -27,6 +27,10 @@ DEGREES = np.array([1, 1, 1, *[180 / np.pi] * 3])
 POINT = np.array([0.0, 0.0, 3.0])
 OMEGA = np.linspace(0.02, 0.2, 10)
 HEADINGS = (0.0, -60.0)
+USED = [
+    *("rao", "mean", "hydro_frequency", "case_wind_speed", "case_turbulence"),
+    *("sea_kind", "significant_height", "wave_peak_period"),
+]
 
 
 def solve(model, headings, omega, path):
@@ -42,7 +46,8 @@ def solve(model, headings, omega, path):
         for heading in headings
     ]
     settings = fowtio.Settings(frequencies=tuple(omega / (2 * np.pi)))
-    write_netcdf(path, fowtio.analyse(model, cases, settings=settings).to_xarray())
+    data = fowtio.analyse(model, cases, settings=settings).to_xarray()
+    write_netcdf(path, data[USED])  # every further variable makes each reading slower
     return path
 
 
@@ -201,6 +206,7 @@ def changed(raft, folder, change):
     return folder / "results.nc"
 
 
+@pytest.mark.extended
 def test_every_file_states_its_facts_and_keeps_text_as_text(raft, tmp_path):
     def with_odd_texts(data):
         data = data.assign_coords(case=["=1+1", 'a: "b"\n- c'])
@@ -222,6 +228,7 @@ def test_every_file_states_its_facts_and_keeps_text_as_text(raft, tmp_path):
         fowtio.read(tmp_path / "results.yml")
 
 
+@pytest.mark.extended
 def test_load_cases_with_the_same_heading_need_a_choice(raft, tmp_path):
     def in_one_direction(data):
         return data.assign_coords(heading=data["heading"].copy(data=[[0.0], [360.0]]))
@@ -235,6 +242,7 @@ def test_load_cases_with_the_same_heading_need_a_choice(raft, tmp_path):
     assert len(pd.read_csv(tmp_path / "all.csv")) == 20
 
 
+@pytest.mark.extended
 def test_results_without_the_reference_point_need_it_for_motions(raft, tmp_path):
     def as_of_1_0_0(data):
         del data.attrs["reference_point"]
@@ -249,6 +257,7 @@ def test_results_without_the_reference_point_need_it_for_motions(raft, tmp_path)
     assert (tmp_path / "a.4").read_bytes() == (tmp_path / "b.4").read_bytes()
 
 
+@pytest.mark.extended
 def test_the_command_takes_a_folder_with_cases_channels_and_periods(raft, tmp_path):
     shutil.copy(raft, tmp_path)
     options = ["--case", "to -60", "--channel", "PtfmHeave", "--periods", "40:60:10"]
@@ -273,6 +282,7 @@ def test_the_command_takes_a_folder_with_cases_channels_and_periods(raft, tmp_pa
         ("folder", {"case": "to 0"}, "--case"),
     ],
 )
+@pytest.mark.extended
 def test_what_is_refused(raft, tmp_path, target, options, named):
     with pytest.raises(FormatError, match=named):
         fowtio.convert(raft, tmp_path / target, **options)

@@ -69,7 +69,9 @@ def test_conversions_of_the_files_of_other_programs(tmp_path, name, target):
 
 
 @pytest.mark.parametrize("suffix", [".1", ".nc"])
-@pytest.mark.parametrize("motion", [0, 2, 4])
+@pytest.mark.parametrize(
+    "motion", [2, *(pytest.param(k, marks=pytest.mark.extended) for k in (0, 4))]
+)
 def test_a_planted_error_in_one_added_mass_is_named(original, tmp_path, suffix, motion):
     mass = HULL.added_mass.copy()
     mass[:, motion, motion] *= 1.1
@@ -83,6 +85,7 @@ def test_a_planted_error_in_one_added_mass_is_named(original, tmp_path, suffix, 
     assert largest(found) < DIGITS
 
 
+@pytest.mark.extended
 def test_a_file_about_another_point_and_crest(original, tmp_path):
     point = (6.0, -4.0, -12.0)
     moved, excitation = seen_from(HULL, point)
@@ -97,6 +100,7 @@ def test_a_file_about_another_point_and_crest(original, tmp_path):
     assert found["X3"].value == pytest.approx(found["X3"].reference, rel=DIGITS)  # only the phase
 
 
+@pytest.mark.extended
 def test_the_depth_of_an_orcaflex_file_is_its_own(tmp_path):
     source = tmp_path / "hull.yml"
     source.write_text(orcaflex_text(synthetic()), "utf-8")
@@ -106,12 +110,14 @@ def test_the_depth_of_an_orcaflex_file_is_its_own(tmp_path):
     assert not comparison.alerts
 
 
+@pytest.mark.extended
 def test_another_density_is_no_difference(original, tmp_path):
     (path, *_) = write_wamit(HULL, tmp_path / "plain")
     found, _ = differences(original, path, {"density": 1025.0})
     assert largest(found) < DIGITS
 
 
+@pytest.mark.extended
 def test_a_forgotten_length_point_or_weight_is_suggested(original, tmp_path):
     write_wamit(HULL, tmp_path / "scaled", length=7.0)
     (alert,) = fowtio.compare([original, tmp_path / "scaled.1"]).alerts
@@ -152,6 +158,7 @@ def test_noise_is_left_out_unless_one_set_has_more():
     assert of_mass(spar(yaw=1e8), spar())["A66"] == pytest.approx(1.0)
 
 
+@pytest.mark.extended
 def test_missing_parts_are_reported(original, tmp_path):
     bare = replace(HULL, heading=None, excitation=None, hydrostatic_stiffness=None)
     comparison = fowtio.compare([original, *write_wamit(bare, tmp_path / "bare")])
@@ -159,6 +166,7 @@ def test_missing_parts_are_reported(original, tmp_path):
     assert {d.name[0] for d in comparison.differences["bare.1"]} == {"A", "B"}
 
 
+@pytest.mark.extended
 def test_the_command_with_three_files(original, tmp_path):
     (same, *_) = write_wamit(HULL, tmp_path / "hull", length=2.0)
     damping = HULL.radiation_damping.copy()
@@ -181,6 +189,7 @@ def test_the_command_with_three_files(original, tmp_path):
 @pytest.mark.parametrize(
     "option", ["length=2", "3:length=2", "2:lenght=2", "2:length=0", "2:point=a", "2:mass=1"]
 )
+@pytest.mark.extended
 def test_a_wrong_option_is_a_usage_error(original, option):
     result = CliRunner().invoke(app, ["compare", str(original), str(original), "--read", option])
     assert result.exit_code == 2
