@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice, permutations
 from pathlib import Path
+from types import MappingProxyType
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -35,17 +36,23 @@ from model.hydro.differences import (
 )
 
 _UNITS = {"density": "kg/m³", "gravity": "m/s²", "depth": "m", "volume": "m³"}
+_DIGITS = 1e-5  # relative; files have seven digits, and moving them adds up several entries
 _WEIGHT_EFFECT = 0.02  # of the stiffness in roll or pitch; two meshes differ by less
 
 
 class _ComparedFile(NamedTuple):
-    """A compared file with its number from 1, the user's options, and those that it takes."""
+    """A compared file with its number from 1, and the options of its reader.
+
+    The reader `takes` some options. The user has `given` values, and others are `borrowed` from
+    the other files.
+    """
 
     label: str
     number: int
     path: Path
     given: Mapping[str, Any]
     takes: Sequence[str]
+    borrowed: Mapping[str, float] = MappingProxyType({})
 
     def lacks(self, name: str) -> bool:
         """Return whether neither the file nor the user states a value."""
@@ -86,32 +93,37 @@ def compare_coefficients(
         for k, (label, path) in enumerate(paths.items())
     ]
     # Every reader refers its file to the origin. Files may need a value that another one states.
-    first_reading = [_read(file, {}) for file in files]
+    first_reading = [_read(file) for file in files]
     files = [_with_depth(file, hydro) for file, hydro in zip(files, first_reading, strict=True)]
     sets: dict[str, HydroCoefficients] = {}
-    sources, alerts = [], list[Alert]()
-    for file, hydro in zip(files, first_reading, strict=True):
-        borrowed, notes = _borrowed(file, files, first_reading)
-        hydro = _read(file, borrowed) if borrowed else hydro
+    sources = []
+    for k, hydro in enumerate(first_reading):
+        borrowed, notes = _borrowed(files[k], files, first_reading)
+        file = files[k]._replace(borrowed=borrowed)
+        files[k] = file
+        hydro = _read(file) if borrowed else hydro
         if sets and not np.isclose(hydro.density, density := sets[files[0].label].density):
             notes.append(f"scaled from a density of {hydro.density:g} to {density:g} kg/m³")
             hydro = _in_density(hydro, density)
         sets[file.label] = hydro
-        notes += _assumptions(file, hydro, borrowed)
+        notes += _assumptions(file, hydro)
         kind = hydro_format_name(file.path)
         sources.append(
             ComparedSource(
                 label=file.label, path=file.path, kind=kind, sides=(), notes=tuple(notes)
             )
         )
-        alerts += _repairs(file, hydro)
 
     first, *others = files
     differences = {}
+    alerts: list[Alert] = []
     for file in others:
-        found = coefficient_differences(sets[file.label], sets[first.label])
-        differences[file.label] = tuple(found)
         pair = {item.label: sets[item.label] for item in (file, first)}
+        found = coefficient_differences(sets[file.label], sets[first.label])
+        if not _agree(found) and _agree(repaired := _after_repairs(file, first)):
+            alerts.append(_only_repairs(file, first, found[0]))
+            found = repaired
+        differences[file.label] = tuple(found)
         alerts += _omissions(pair)
         alerts += _other_water(pair)
         alerts += islice(_likely_causes((file, first), sets, found), 1)
@@ -125,10 +137,13 @@ def compare_coefficients(
     return replace(comparison, tables=tuple(summary_tables(comparison)))
 
 
-def _read(file: _ComparedFile, borrowed: Mapping[str, float]) -> HydroCoefficients:
-    """Return the coefficients of a file about the origin, for a wave crest at the origin."""
+def _read(file: _ComparedFile, *, repair: bool = False) -> HydroCoefficients:
+    """Return the coefficients of a file about the origin, for a wave crest at the origin.
+
+    By default nothing is repaired, because that would hide an error at a single frequency.
+    """
     log.info(f"reading {file.path}")
-    options = {**borrowed, **file.given}
+    options = {"repair": repair, **file.borrowed, **file.given}
     crest = options.pop("crest", None)
     try:
         hydro = read_hydro(file.path, **options)
@@ -177,14 +192,12 @@ def _in_density(hydro: HydroCoefficients, density: float) -> HydroCoefficients:
     return replace(hydro, density=density, **scaled)
 
 
-def _assumptions(
-    file: _ComparedFile, hydro: HydroCoefficients, borrowed: Mapping[str, float]
-) -> list[str]:
+def _assumptions(file: _ComparedFile, hydro: HydroCoefficients) -> list[str]:
     """Return what was assumed or repaired when a file was read."""
     notes = [
         f"{name} taken as {_amount(name, getattr(hydro, name))}, because no file gives it"
         for name in ("density", "gravity", "depth")
-        if file.lacks(name) and name not in borrowed
+        if file.lacks(name) and name not in file.borrowed
     ]
     if file.lacks("length"):
         notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
@@ -193,16 +206,29 @@ def _assumptions(
     return notes + [note.text for note in hydro.notes]
 
 
-def _repairs(file: _ComparedFile, hydro: HydroCoefficients) -> Iterator[Alert]:
-    """Yield an alert if the compared values are not all those of the file."""
-    if repairs := [note.text for note in hydro.notes if note.omega is not None]:
-        yield Alert(
-            severity=INFO,
-            code="coefficient_repair",
-            kind=file.label,
-            message=f"{file.label} is compared after repairs, as in a study: {repairs[0]}.",
-            remedy=f"To compare the file as it is, add --read {file.number}:repair=false.",
-        )
+def _agree(differences: Sequence[CoefficientDifference]) -> bool:
+    """Return whether two sets differ only by the digits of their files."""
+    return all(abs(difference.largest) < _DIGITS for difference in differences)
+
+
+def _after_repairs(file: _ComparedFile, first: _ComparedFile) -> list[CoefficientDifference]:
+    """Return the differences of two files after the repairs that `convert` makes."""
+    hydro, reference = _read(file, repair=True), _read(first, repair=True)
+    return coefficient_differences(_in_density(hydro, reference.density), reference)
+
+
+def _only_repairs(file: _ComparedFile, first: _ComparedFile, worst: CoefficientDifference) -> Alert:
+    """Return the note on two files of which one is a repaired copy of the other."""
+    return Alert(
+        severity=INFO,
+        code="coefficient_repair",
+        kind=file.label,
+        message=f"{file.label} and {first.label} are compared after the repairs that fowtio convert"
+        f" makes, because only these tell them apart. Before, {worst.name} differs by"
+        f" {100 * abs(worst.largest):.3g} %.",
+        remedy=f"To compare them as they are, add --read {first.number}:repair=false"
+        f" --read {file.number}:repair=false",
+    )
 
 
 def _omissions(pair: Mapping[str, HydroCoefficients]) -> Iterator[Alert]:

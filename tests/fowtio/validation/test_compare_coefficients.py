@@ -10,6 +10,7 @@ from typer.testing import CliRunner
 import fowtio
 from fowtio.cli import app
 from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from model.conventions import weight_stiffness
 from model.hydro.differences import coefficient_differences
@@ -83,6 +84,23 @@ def test_a_planted_error_in_one_added_mass_is_named(original, tmp_path, suffix, 
     assert planted.largest == pytest.approx(0.1, abs=DIGITS)
     assert planted.value / planted.reference == pytest.approx(1.1, abs=DIGITS)
     assert largest(found) < DIGITS
+
+
+@pytest.mark.extended
+def test_a_spike_is_named_but_its_repair_by_convert_is_no_difference(tmp_path):
+    right = ROOT / "validation/oc3_spar/input/hydro"
+    (path,) = right.glob("*.1")
+    hydro = read_hydro(path)
+    mass = hydro.added_mass.copy()
+    mass[len(mass) // 4, 0, 0] *= 1.1
+    (wrong, *_) = write_wamit(replace(hydro, added_mass=mass), tmp_path / "wrong")
+    (name, worst), *_ = differences(path, wrong)[0].items()
+    assert (name, worst.value / worst.reference) == ("A11", pytest.approx(1.1, abs=DIGITS))
+
+    fowtio.convert(wrong, tmp_path / "copy.1")
+    comparison = fowtio.compare([wrong, tmp_path / "copy.1"])
+    assert abs(comparison.differences["copy.1"][0].largest) < DIGITS
+    assert [alert.code for alert in comparison.alerts] == ["coefficient_repair"]
 
 
 @pytest.mark.extended
