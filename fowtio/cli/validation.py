@@ -87,7 +87,7 @@ def compare(
     if are_coefficients(sources):
         refuse_options(context, "case discard", "it is not for coefficient files")
         comparison = compare(sources, read=reader_options(read or (), len(sources)))
-        return write(coefficient_document(comparison, [f"--read={text}" for text in read or ()]))
+        return write(coefficient_document(comparison))
 
     refuse_options(context, "read", "it is for files of hydrodynamic coefficients")
     models = [path for path in sources if is_model(path)]

@@ -52,7 +52,7 @@ def origin(model: Model) -> dict[str, str]:
     study, deck = source.study, source.deck
     title = study.title or study.path.stem
     return {
-        "title": f"{title} (changed in Python)" if model.changes else title,
+        "title": f"{title} (changed)" if model.changes else title,
         "study": study.path.name,
         "deck": deck.path.name if deck else "none",
         "deck_title": deck.title if deck else "",

@@ -17,12 +17,10 @@ from fowtio.formats.hydro.hams import HAMS
 from fowtio.formats.hydro.nemoh import NEMOH
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
 from fowtio.formats.hydro.wamit import (
-    SUFFIXES,
     WAMIT_EXCITATION,
     WAMIT_HYDROSTATICS,
     WAMIT_RADIATION,
     WAMIT_SET,
-    companion_file,
     read_wamit,
 )
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
@@ -108,18 +106,6 @@ def hydro_format_name(path: str | Path) -> str:
     """Return the name of the format of coefficients; see `hydro_options` for errors."""
     _, name = _reader(Path(path))
     return name
-
-
-def hydro_files(path: str | Path) -> list[Path]:
-    """Return the files that a path of coefficients stands for: a set, a folder, or one file."""
-    path = Path(path)
-    if path.is_dir():
-        files = sorted(path.rglob("*"))
-    elif hydro_format_name(path) == WAMIT_SET.name:
-        files = [companion_file(path, suffix) for suffix in SUFFIXES]
-    else:
-        files = [path]
-    return [file for file in files if file.is_file()]
 
 
 def is_hydro(path: str | Path) -> bool:

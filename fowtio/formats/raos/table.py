@@ -280,11 +280,13 @@ def _conditions(row: xr.Dataset) -> str:
 
 
 def _source(data: xr.Dataset) -> str:
-    """Return the version, the study and the time of the analysis."""
+    """Return the version, the study with its changed values, and the time of the analysis."""
     facts = data.attrs
     time, _, _ = str(facts.get("history", "")).partition(" ")
+    changes = json.loads(facts.get("provenance", "{}")).get("changes", {})
+    changed = "".join(f" with {name} = {value}," for name, value in changes.items())
     return (
-        f"{facts['source']}, study {facts.get('study')} ({facts.get('title')}),"
+        f"{facts['source']}, study {facts.get('study')} ({facts.get('title')}),{changed}"
         f" deck {facts.get('deck')}, solved {time}, water depth {facts['water_depth']:g} m"
     )
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import Any
@@ -10,8 +9,6 @@ from typing import Any
 import numpy as np
 
 from fowtio.formats.format import span
-from fowtio.formats.hydro.read import hydro_files
-from fowtio.formats.openfast.edit import relative_path
 from fowtio.report.chart import Chart
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
@@ -220,8 +217,8 @@ def _drawn_headings(
     return {heading: items for heading, items in drawn.items() if items}
 
 
-def coefficient_document(comparison: Comparison, options: Sequence[str] = ()) -> Document:
-    """Return the report of compared coefficient files; `options` complete its command."""
+def coefficient_document(comparison: Comparison) -> Document:
+    """Return the report of compared coefficient files."""
     sources, *largest = comparison.tables
     findings = list(_findings(comparison))
     stiffness = _stiffness_table(comparison)
@@ -230,7 +227,6 @@ def coefficient_document(comparison: Comparison, options: Sequence[str] = ()) ->
         for label, found in comparison.differences.items()
     ]
     paths = [source.path for source in comparison.sources]
-    relative = [str(relative_path(path, paths[0].parent)) for path in paths]
     notes = [Bullets(source.label, source.notes) for source in comparison.sources]
     return Document(
         name="comparison",
@@ -240,8 +236,6 @@ def coefficient_document(comparison: Comparison, options: Sequence[str] = ()) ->
             origin=", ".join(map(str, paths)),
             opening=findings,
             tables=[*largest, sources],
-            inputs=[file for path in paths for file in hydro_files(path)],
-            command=shlex.join(["fowtio", "compare", *relative, *options]),
         ),
         summary=[*findings, sources, *largest],
         details=[stiffness, *notes],
