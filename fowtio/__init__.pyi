@@ -66,6 +66,7 @@ from fowtio.validation.validate import validate as validate
 from model.dynamics.settings import Settings as Settings
 from model.environment.current import Current as Current
 from model.environment.sea import SeaState as SeaState
+from model.system.points import Point as Point
 from model.turbine.aero.aerodynamics import Parked as Parked
 from model.turbine.structure.tube import TowerTube as TowerTube
 

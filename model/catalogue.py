@@ -54,6 +54,7 @@ class Location(Enum):
     BLADE_ROOT = auto()
     BLADE_TIP = auto()
     AIR_GAP = auto()
+    POINT = auto()  # one that the user has named
     ENVIRONMENT = auto()
     UNKNOWN = auto()
 
@@ -77,7 +78,8 @@ class ChannelDefinition:
     components : tuple of str
         For a resultant, the channels along x and y.
     place : str
-        The number of a mooring line, the height of a tower section [m], or a key of `HYDRO_LOADS`.
+        The number of a mooring line, the height of a tower section [m], the name of a point, or a
+        key of `HYDRO_LOADS`.
     """
 
     name: str
@@ -502,6 +504,14 @@ CHANNELS = {channel.name: channel for channel in chain(_DEFINITIONS, *_HYDRO_DEF
 _TENSION = re.compile(r"T(_a)?\[(\d+)\]")
 _AT_HEIGHT = re.compile(r"Twr([FM][xyz]|Mxy)@(.+)m")
 _AIR_GAP = re.compile(r"RelElev(\d+)")
+POINT_NAME = r"[A-Za-z][A-Za-z0-9_]{0,31}"
+"""A regular expression of the names of points, which FMI, netCDF and record files all accept."""
+_POINT_MOTIONS = {  # by ElastoDyn's letters for a translation
+    "TD": ("displacement", "m"),
+    "TV": ("velocity", "m/s"),
+    "TA": ("acceleration", "m/s^2"),
+}
+_AT_POINT = re.compile(rf"(?:({'|'.join(_POINT_MOTIONS)})([xyz])i|RelElev)@({POINT_NAME})")
 _ROOT_LOAD = re.compile(r"Root([FM])[xyz][bc][123]")  # in pitched or in coned axes
 _OF_OTHER_BLADE = re.compile(r"(.+)[23]")
 _PART = re.compile(r"(.+)[ _](?:collective|cosine|sine|modal)")
@@ -523,6 +533,8 @@ def definition(name: str) -> ChannelDefinition:
         return _tower_section(name, load=found[1], height=found[2])
     if found := _AIR_GAP.fullmatch(name):
         return ChannelDefinition(name, "m", Location.AIR_GAP, f"Relative wave elevation {found[1]}")
+    if found := _AT_POINT.fullmatch(name):
+        return _of_point(name, motion=found[1], axis=found[2], point=found[3])
     if found := MEMBER_CHANNEL.fullmatch(name):
         load = found[4][:2].upper() + found[4][2:].lower()
         unit = "N" if list(MEMBER_LOADS).index(load) < 3 else "N m"
@@ -581,6 +593,31 @@ def design_channels(names: Iterable[str]) -> list[str]:
 def located_at(names: Iterable[str], *locations: Location) -> list[str]:
     """Return the channels among `names` that belong to one of the locations, in their order."""
     return [name for name in names if definition(name).location in locations]
+
+
+def point_channels(point: str) -> tuple[tuple[str, ...], ...]:
+    """Return the channels of a point: displacements, velocities, accelerations and elevation."""
+    motions = (tuple(f"{motion}{axis}i@{point}" for axis in "xyz") for motion in _POINT_MOTIONS)
+    return (*motions, (f"RelElev@{point}",))
+
+
+def _of_point(name: str, motion: str | None, axis: str, point: str) -> ChannelDefinition:
+    """Define a `motion` of a point along a global axis, or without one its relative elevation."""
+    if motion is None:
+        label, variable, unit = "Relative wave elevation", "RelativeElevation", "m"
+    else:
+        quantity, unit = _POINT_MOTIONS[motion]
+        label = f"{quantity.capitalize()} {axis}"
+        variable = quantity.capitalize() + axis.upper()
+    return ChannelDefinition(
+        name,
+        unit,
+        Location.POINT,
+        f"{label} at {point}",
+        fmu_name=f"Point.{point}.{variable}",
+        lateral=axis == "y",
+        place=point,
+    )
 
 
 def _tension(name: str, line: str, *, at_anchor: bool) -> ChannelDefinition:

@@ -46,6 +46,7 @@ from model.loads.channels import (
     channel_transfer,
     join_outputs,
 )
+from model.loads.point_channels import finite_motion
 from model.loads.tower_forces import tower_forces
 from model.mooring.line_force import DynamicMooring
 from model.mooring.yaw_moment import SecondOrderYaw
@@ -508,7 +509,7 @@ def _channels(
     """Return the Fourier amplitudes (harmonics, channels) of the channels with their means.
 
     Each channel is the sum of its linear responses to the waves of `record` and to the motion in
-    `solved`, and of what the nonlinear forces add to it.
+    `solved`, and of what the nonlinear forces and the finite motion of a point add to it.
     """
     grid = record.grid
     # The record's own drag and second-order forces replace their `terms` in the channels.
@@ -537,5 +538,7 @@ def _channels(
     linearised = about_mean(outputs, response)
     shift = solved.motion[0] - 2 * response.offset
     amplitudes[0] = 2 * linearised.mean + linearised.position @ shift
-    nonlinear = np.transpose(list(solved.channels.values()))
-    return amplitudes + reindex(nonlinear, tuple(solved.channels), outputs.names)
+    added = dict(solved.channels)
+    for named in result.model.options.extras.points:
+        added |= finite_motion(result.point.system, result.point.mean, named, record, solved.motion)
+    return amplitudes + reindex(np.transpose(list(added.values())), tuple(added), outputs.names)

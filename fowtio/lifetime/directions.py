@@ -21,6 +21,7 @@ from fowtio.lifetime.load_cases import for_extremes, produces_power, signed_angl
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.building.source import source_of
 from fowtio.study.site import Site
+from model.catalogue import Location, located_at
 from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
 from model.hydro.strip.shape import MemberShape
@@ -235,7 +236,7 @@ def _governing_cases(loads: LoadTable) -> Iterator[tuple[LoadCase, bool]]:
         (factored[:, is_tension(table.statistics.names)], [operates, ~operates]),
         (largest[:, names == HEEL], everywhere),
         (largest[:, names == NACELLE_ACCELERATION], everywhere),
-        (largest[:, np.char.startswith(names, "RelElev")], everywhere),
+        (largest[:, np.isin(names, located_at(names.tolist(), Location.AIR_GAP))], everywhere),
         (factored[:, names == BASE_MOMENT], everywhere),
     ):
         for inside in situations:

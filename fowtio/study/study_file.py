@@ -46,6 +46,7 @@ from fowtio.study.parts import (
     read_tower,
     rotor_entry,
 )
+from fowtio.study.points import POINTS, read_points
 from fowtio.study.references import (
     REFERENCE_TABLES,
     DecayReference,
@@ -434,6 +435,8 @@ class Study:
         In ascending order of wind speed.
     cases : tuple of LoadCase
         Empty: the sea of the deck.
+    point_lines : mapping
+        The line in the file of each point of `options.extras.points`, by its name.
     gives_duration : bool
         Whether the file states `Duration`, which a site then does not replace.
     references, decays : tuple
@@ -491,6 +494,7 @@ class Study:
     cases: tuple[LoadCase, ...] = ()
     options: Options = field(default_factory=Options)
     settings: Settings = field(default_factory=Settings)
+    point_lines: Mapping[str, int] = field(default_factory=dict)
     gives_duration: bool = False
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
@@ -677,6 +681,7 @@ STUDY_FILE = Schema(
         "LOAD CASES": (LOAD_CASES,),
         "FARM": FARM,
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
+        "POINTS": (POINTS,),
         "PUBLISHED NATURAL PERIODS": (
             TableSchema("NPub", "published", "PUBLISHED PERIODS", _PERIODS),
         ),
@@ -735,6 +740,7 @@ def load(path: str | Path) -> Study:
     coefficients = contents.rows("coefficients", Coefficient)
     line_strength = contents.rows("line_strength", line_specification)
     hydro_options = _hydro_options(contents)
+    points, point_lines = read_points(contents)
 
     # Check the inputs against each other.
     _check_frequencies(contents)
@@ -767,7 +773,8 @@ def load(path: str | Path) -> Study:
         hydro_additional=tuple(additional.lower().replace(",", " ").split()) or None,
         linearisations=linearisations,
         cases=cases,
-        options=contents.make(Options, extras=contents.make(ExtraOutputs)),
+        options=contents.make(Options, extras=contents.make(ExtraOutputs, points=points)),
+        point_lines=point_lines,
         settings=contents.make(Settings),
         # `cells` has the line and key of every value that the file does not leave at DEFAULT.
         gives_duration=(contents.lines.get("duration"), "duration") in contents.cells,

@@ -1,22 +1,25 @@
-"""Channels on request: tower sections, loads of the modal stiffness, anchors, air gap.
+"""Channels on request: tower sections, loads of the modal stiffness, anchors, points.
 
 Theory: docs/reference/channels.md
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 import numpy as np
 
 from model.catalogue import si_units
-from model.conventions import PLATFORM_DOFS, point_motion
-from model.dynamics.dofs import of_platform, reindex
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
 from model.loads.channels import LinearOutputs, force_outputs, join_outputs, make_outputs
+from model.loads.point_channels import air_gap_outputs, point_outputs
 from model.loads.resultants import section_moments
 from model.mooring.channels import anchor_channels
 from model.mooring.system import MooringState, tension_names
 from model.system.assemble import MeanPosition, System
+from model.system.points import Point, name_clashes
 from model.turbine.structure.kinematics import section_names
 from model.turbine.structure.turbine import TurbineStructure
 
@@ -40,6 +43,13 @@ class ExtraOutputs:
         Tower-base loads of the modal stiffness alone.
     air_gap_points : tuple of (x, y, z)
         Points fixed to the platform for the relative wave elevation [m].
+    points : tuple of Point
+        Named points, for their motions and their relative wave elevation.
+
+    Raises
+    ------
+    ValueError
+        A point has the name of another point or of a channel.
     """
 
     tower_sections: tuple[float, ...] = ()
@@ -49,6 +59,15 @@ class ExtraOutputs:
     modal_tower_loads: bool = False
     anchor_tensions: bool = True
     air_gap_points: tuple[tuple[float, float, float], ...] = ()
+    points: tuple[Point, ...] = ()
+
+    def __post_init__(self) -> None:
+        points = tuple(self.points) if isinstance(self.points, Iterable) else (self.points,)
+        if not all(isinstance(point, Point) for point in points):
+            raise ValueError(f"points is {self.points!r}; give a list of fowtio.Point")
+        for _, text in name_clashes(points):
+            raise ValueError(text)
+        object.__setattr__(self, "points", points)
 
     @property
     def section_heights(self) -> tuple[float, ...]:
@@ -64,7 +83,7 @@ def with_extras(
     structure: TurbineStructure | None,
     extras: ExtraOutputs,
 ) -> LinearOutputs:
-    """Append the requested accelerations, modal loads, anchor tensions and wave elevations.
+    """Append the requested accelerations, modal loads, anchor tensions and channels of points.
 
     The tower sections of `extras` are not added here, because they are channels of the turbine.
     Of those in `tower_moments`, all loads but the bending moments are removed.
@@ -85,7 +104,8 @@ def with_extras(
     if extras.anchor_tensions and mean.mooring is not None:
         parts.append(anchor_tensions(system, mean.mooring, outputs))
     if extras.air_gap_points:
-        parts.append(relative_elevation(system, mean, np.array(extras.air_gap_points)))
+        parts.append(air_gap_outputs(system, mean, np.array(extras.air_gap_points)))
+    parts += [point_outputs(system, mean, point) for point in extras.points]
     return join_outputs(parts)
 
 
@@ -124,23 +144,3 @@ def anchor_tensions(system: System, mooring: MooringState, outputs: LinearOutput
     fairleads = outputs.select(tension_names(count)[:count])
     curvature = reindex(fairleads.curvature, system.dofs, PLATFORM_DOFS, 1, 2)
     return force_outputs(anchor_channels(mooring, curvature), PLATFORM_DOFS, system.dofs)
-
-
-def relative_elevation(system: System, mean: MeanPosition, points: np.ndarray) -> LinearOutputs:
-    """Return the wave elevation relative to points (points, 3) fixed to the platform [m].
-
-    It is the undisturbed wave elevation minus the rise of the point. The air gap below a point is
-    its height z minus the relative elevation.
-    """
-    rise = of_platform(system.dofs, point_motion(points)[:, 2])
-    names = [f"RelElev{k}" for k in range(1, len(points) + 1)]
-    return make_outputs(
-        names,
-        ["m"] * len(names),
-        system.dofs,
-        position=-rise,
-        mean=-rise @ mean.offset,
-        wave_point=points[:, :2],
-        depth=system.hydro.depth,
-        gravity=system.hydro.gravity,
-    )

@@ -13,9 +13,11 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.blocks import Block
+from model.catalogue import point_channels
 from model.conventions import PLATFORM_DOFS, attitude, dof_unit, lever_stiffness
-from model.dynamics.dofs import PLATFORM, of_platform, reindex
+from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
+from model.loads.point_channels import point_outputs
 from model.mooring.system import (
     MooringState,
     MooringSystem,
@@ -27,6 +29,7 @@ from model.state_space.equations import WINDS, LinearEquations, force_signals, m
 from model.state_space.reduction import SPEED_RATE, Reduction
 from model.state_space.state_space import StateSpace
 from model.system.assemble import MeanPosition, System
+from model.system.points import HULL, MovingPoint, Point
 from model.turbine.control.simulation import ControlledRotor
 from model.turbine.control.tangent import SIGNALS
 from model.turbine.structure.channels import TurbineChannels
@@ -49,25 +52,15 @@ LEVER = "lever_of_"
 _LINEAR_HEAVE = 10.0  # m: a usual freeboard; the coefficients do not tell the actual one
 _LINEAR_ANGLE = np.radians(15.0)  # the cosine then differs from 1 by 3 %
 _LINEAR_FORCE = 0.25  # largest difference of a mooring force from the linear one, over its change
-_ON_TOWER = 5.0  # m from the tower's axis, above its base: a point there moves with the tower
 _SMALL = np.array([0.01] * 3 + [1e-4] * 3)  # m, rad: steps of the gradients of fairlead forces
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
+@dataclass(frozen=True, eq=False)
 class ConnectionPoint:
-    """A point where something is attached.
+    """A point where something is attached, with its force (3,) [N] in the mean position."""
 
-    Attributes
-    ----------
-    position : (3,) array
-        In the axes of the platform at rest, from the origin [m].
-    force : (3,) array
-        That acts there in the mean position [N].
-    """
-
-    name: str
-    position: NDArray
-    force: NDArray
+    point: Point
+    force: Sequence[float] | NDArray = (0.0, 0.0, 0.0)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -301,11 +294,12 @@ def force_ports(
     if "tower_force" in groups:
         direct = _section_loads(system, structure, sections, channels, _tower_top(structure))
         add("tower_force", _top_motion(system, structure), direct, start=[0.0] * 6)
-    for point in points:
-        direct = _section_loads(system, structure, sections, channels, point.position)
-        direct *= _on_tower(structure, point.position)  # a load on the hull passes no section
-        motion = _translation(system, structure, point.position)
-        add(f"point_{point.name}", motion, direct, point.force)
+    for connection in points:
+        point = connection.point
+        moving = MovingPoint(point, system)
+        direct = _section_loads(system, structure, sections, channels, moving.at_rest)
+        direct *= moving.part != HULL  # a load on the hull passes no section
+        add(f"point_{point.name}", _translation(point, system), direct, connection.force)
     return ports
 
 
@@ -321,7 +315,7 @@ def lever_outputs(
     The moment of a force with this difference is a product of an input and the states, so a
     simulation must add it. The outputs have the names of the inputs, after the prefix `LEVER`.
     """
-    motions = {f"point_{p.name}": _translation(system, structure, p.position) for p in points}
+    motions = {f"point_{each.point.name}": _translation(each.point, system) for each in points}
     if "platform_force" in groups:
         motions["platform_force"] = _reference_motion(system, structure)
     if "tower_force" in groups:
@@ -381,17 +375,9 @@ def _section_loads(
     return reindex((rotated @ sections.transfer.T) * is_below, sections.names, channels.names)
 
 
-def _on_tower(structure: TurbineStructure, position: NDArray) -> bool:
-    x, y, z = structure.frame().local(position)
-    return bool(z > structure.tower.base_height and np.hypot(x, y) < _ON_TOWER)
-
-
-def _translation(system: System, structure: TurbineStructure, position: NDArray) -> NDArray:
-    """Return the translation (3, dofs) of a point on the platform or on the tower."""
-    if _on_tower(structure, position):
-        return _on_tower_motion(system, structure, position)[:3]
-    hull = system.hull.body if system.hull else PLATFORM
-    return reindex(hull.displacement([position])[0], hull.dofs, system.dofs)
+def _translation(point: Point, system: System) -> NDArray:
+    """Return the translation (3, dofs) of a point per unit motion about the position of rest."""
+    return MovingPoint(point, system).slopes(np.zeros(len(system.dofs)))
 
 
 def _tower_top(structure: TurbineStructure) -> NDArray:
@@ -400,11 +386,7 @@ def _tower_top(structure: TurbineStructure) -> NDArray:
 
 def _top_motion(system: System, structure: TurbineStructure) -> NDArray:
     """Return the motion (6, dofs) of the tower top in the axes of the platform."""
-    return _on_tower_motion(system, structure, _tower_top(structure))
-
-
-def _on_tower_motion(system: System, structure: TurbineStructure, position: NDArray) -> NDArray:
-    motion = tower_motion(structure.tower, system.turbine.frame, system.dofs, position)
+    motion = tower_motion(structure.tower, system.turbine.frame, system.dofs, _tower_top(structure))
     return motion @ system.of_turbine
 
 
@@ -448,15 +430,21 @@ def kinematic_outputs(
     if mean.mooring is not None and system.mooring is not None:
         outputs.append(_fairlead_forces(system, mean.mooring, system.mooring))
 
-    for point in points:
-        translation = _translation(system, structure, point.position)
-        position = point.position + translation @ mean.offset
-        translation = _heeled(translation, system.dofs, mean.offset)
-        for quantity, unit in (("position", "m"), ("velocity", "m/s"), ("acceleration", "m/s^2")):
-            start = position if quantity == "position" else 0.0
-            units = {f"point_{point.name}_{quantity}_{a}": unit for a in "xyz"}
-            outputs.append(channels(units, **{quantity: translation}, mean=start))
+    outputs += [_connection_outputs(system, mean, each.point, known) for each in points]
     return join_outputs([*outputs, *_feedback_outputs(system)])
+
+
+def _connection_outputs(
+    system: System, mean: MeanPosition, point: Point, known: LinearOutputs
+) -> LinearOutputs:
+    """Return the position of a point, and its velocity and acceleration unless they are `known`."""
+    outputs = point_outputs(system, mean, point)
+    displacement, velocity, acceleration, _ = point_channels(point.name)
+    moved = outputs.select(displacement)
+    names = tuple(f"point_{point.name}_position_{axis}" for axis in "xyz")
+    position = replace(moved, names=names, mean=moved.mean + MovingPoint(point, system).at_rest)
+    rates = [name for name in (*velocity, *acceleration) if name not in known.names]
+    return join_outputs([position, outputs.select(rates)])
 
 
 def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
@@ -504,7 +492,7 @@ def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[Connect
     """
     forces = fairlead_forces(mooring, state)
     return [
-        ConnectionPoint(name=f"fairlead{k + 1}", position=mooring.position[end], force=forces[k])
+        ConnectionPoint(Point(f"fairlead{k + 1}", tuple(mooring.position[end]), HULL), forces[k])
         for k, end in enumerate(mooring.end_b)
         if mooring.point_kind[end] == "vessel"
     ]

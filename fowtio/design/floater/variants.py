@@ -66,8 +66,10 @@ class HullVariants:
         # The variants are centred, whereas the study's deck may have another origin.
         shift = unchanged.turbine.structure.reference_point - model.structure.reference_point
         extras = study.options.extras
-        points = np.reshape(extras.air_gap_points, (-1, 3)) + (shift * [1, 1, 0]).round(3)
-        extras = replace(extras, air_gap_points=tuple(map(tuple, points.tolist())))
+        shift = (shift * [1, 1, 0]).round(3)
+        points = np.reshape(extras.air_gap_points, (-1, 3)) + shift
+        named = tuple(replace(p, position=tuple(p.position + shift)) for p in extras.points)
+        extras = replace(extras, air_gap_points=tuple(map(tuple, points.tolist())), points=named)
         options = replace(study.options, extras=extras)
         return replace(variants, study=replace(study, options=options))
 

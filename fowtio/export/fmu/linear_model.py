@@ -12,6 +12,7 @@ from fowtio.alerts import WARNING, Alert, require_plausible
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, assemble_model
+from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.export.fmu.build_tables import (
@@ -52,6 +53,7 @@ from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace, reduce_balanced
 from model.state_space.wave_drift import DriftForm, fit_drift
 from model.state_space.wave_flow import fit_flow, with_flow
+from model.system.points import Point
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -151,7 +153,7 @@ def linearise(
     )
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
-    attached = [_connection(name, position) for name, position in (points or {}).items()]
+    attached = _connections(operating_points.model, points or {}, moorings)
     groups = _input_groups(operating_points.point_of(case), case, inputs, controller)
     if not (groups or attached or not moorings):
         raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
@@ -493,10 +495,22 @@ def _drift_form(
     return fit_drift(reduction, columns, result.drift, result.omega, sea)
 
 
-def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:
-    if not re.fullmatch(r"[A-Za-z]\w*", name) or len(position) != 3:
-        raise ModelError(
-            f"point {name!r} at {tuple(position)}: expected a name of letters and digits and x, y,"
-            " z in m"
-        )
-    return ConnectionPoint(name=name, position=np.array(position, dtype=float), force=np.zeros(3))
+def _connections(
+    model: Model, points: Mapping[str, Sequence[float]], moorings: bool
+) -> list[ConnectionPoint]:
+    """Return the model's own points, followed by further `points` [m] by their names."""
+    try:
+        further = [Point(name, tuple(position)) for name, position in points.items()]
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    named = [*model.options.extras.points, *further]
+    names = [point.name for point in named]
+    for name in names:
+        if names.count(name) > 1:
+            raise ModelError(
+                f"the FMU already has the point {name} from table POINTS; omit it in --point, or"
+                " give it another name"
+            )
+        if not moorings and re.fullmatch(r"fairlead\d+", name):
+            raise ModelError(f"an FMU without moorings names its fairleads so; rename point {name}")
+    return list(map(ConnectionPoint, named))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from fowtio.formats.units import from_si
-from model.catalogue import definition
+from model.catalogue import Location, definition
 
 MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
 COMMAND_MODE = "command_mode"
@@ -128,19 +128,21 @@ def output_name(name: str) -> tuple[str, str, str]:
     """
     if name in _SIGNALS:
         return *_SIGNALS[name], ""
-    if (channel := definition(name)).fmu_name:
+    channel = definition(name)
+    if channel.location is Location.POINT:
+        return channel.fmu_name, f"{channel.label}, in global axes (channel {name})", name
+    if channel.fmu_name:
         return channel.fmu_name, f"{channel.label} (OpenFAST's {name})", name
     if name.startswith(("fairlead_", "point_", "tower_top_velocity")):
-        # Such as fairlead_<line>_x, tower_top_velocity_x or point_<name>_<quantity>_x.
+        # Such as fairlead_<line>_x, tower_top_velocity_x or point_<name>_position_x.
         *words, axis = name.split("_")
         if words[0] == "fairlead":
             text = f"force of line {words[1]} on its fairlead"
             return f"Mooring.FairleadForce{axis.upper()}[{words[1]}]", text, ""
         if words[0] == "tower":
             return f"Tower.TopVelocity{axis.upper()}", "velocity of the tower top", ""
-        point, quantity = "_".join(words[1:-1]), words[-1]
-        text = f"{quantity} of the point {point}"
-        return f"Point.{point}.{quantity.capitalize()}{axis.upper()}", text, ""
+        point = "_".join(words[1:-1])
+        return f"Point.{point}.Position{axis.upper()}", f"position of the point {point}", ""
     dof, _, quantity = name.rpartition("_")
     if quantity in ("velocity", "acceleration"):
         return (

@@ -26,7 +26,7 @@ from model.hydro.drag.forces import MorisonDrag
 from model.loads.channels import channel_transfer
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
-from model.loads.sections import relative_elevation
+from model.loads.point_channels import air_gap_outputs
 from model.loads.statistics import Statistics
 from model.mooring.channels import upper_tensions
 from model.mooring.system import MooringSystem
@@ -246,7 +246,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         return
 
     excitation = response.excitation
-    at_tower = relative_elevation(item.point.system, item.point.mean, model.reference_point[None])
+    at_tower = air_gap_outputs(item.point.system, item.point.mean, model.reference_point[None])
     (to_inputs,) = channel_transfer(at_tower, response)  # the wave headings, then the wind
     transfer = to_inputs[: len(excitation.heading)]
     spectra = np.abs(transfer) ** 2 * excitation.wave_spectrum

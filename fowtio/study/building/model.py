@@ -51,6 +51,7 @@ from fowtio.study.building.parts import (
 from fowtio.study.building.source import Source, source_of, why_no_excitation
 from fowtio.study.completeness import still_water_alerts
 from fowtio.study.deck_case import deck_load_case, with_deck_rotor
+from fowtio.study.points import misplaced_points
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.linearised.comparison import compare
@@ -81,6 +82,9 @@ def build(study: Study) -> Model:
     study.require_one_floater()
     with recording() as record:  # notes which inputs the readers take, for the input coverage
         model = _read(study)
+    points = study.options.extras.points
+    if problems := list(misplaced_points(points, model.structure, study.path, study.point_lines)):
+        raise CaseError(problems)
     source = source_of(model)
     assert source is not None
     inputs, files = _inputs(source, record), tuple(dict.fromkeys(record.files))

@@ -199,9 +199,9 @@ def matrix_loads(
     wind_loads : (dofs + channels, 4) array
         The same rows per unit of the wind inputs.
     """
-    # The empty name matches no coordinate, so the other DOFs do not move the structure.
-    rigid_dofs = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
-    state = _rigid_rotor_state(turbine, structure, rigid_dofs, sections)
+    kinematics = rigid_rotor_kinematics(turbine, structure, sections)
+    rigid_dofs = kinematics.dofs
+    state = MeanState(kinematics, reindex(turbine.point, rigid_dofs, COORDINATES))
     channels = turbine_channels(state, tower=tower, all_components=all_components)
 
     structural = structural_loads(state)
@@ -233,19 +233,14 @@ def matrix_loads(
     return channels, loads, np.vstack([wind, d_wind])
 
 
-def _rigid_rotor_state(
-    turbine: TurbineMatrices,
-    structure: TurbineStructure,
-    rigid_dofs: tuple[str, ...],
-    sections: Sequence[float],
-) -> MeanState:
-    """Return the structure with rigid blades at the operating point of the turbine's matrices.
-
-    `rigid_dofs` are the turbine's DOFs, with an empty name for each that a rigid rotor lacks.
-    `sections` are the heights [m] of further tower sections.
-    """
+def rigid_rotor_kinematics(
+    turbine: TurbineMatrices, structure: TurbineStructure, sections: Sequence[float]
+) -> Kinematics:
+    """Return the geometry of a turbine of matrices, with rigid blades and tower sections [m]."""
+    # The empty name matches no coordinate, so the other DOFs do not move the structure.
+    rigid_dofs = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
     azimuth = 2 * np.pi * np.arange(2 * structure.rotor.blades) / (2 * structure.rotor.blades)
-    kinematics = Kinematics(
+    return Kinematics(
         replace(structure, blade=None),
         rigid_dofs,
         turbine.frame.heading,
@@ -254,7 +249,6 @@ def _rigid_rotor_state(
         turning_tower=True,
         blade_channels=(),
     )
-    return MeanState(kinematics, reindex(turbine.point, rigid_dofs, COORDINATES))
 
 
 def _drag_below(

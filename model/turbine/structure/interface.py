@@ -19,9 +19,9 @@ from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
 from model.reuse import cached_property
-from model.turbine.structure.channels import TurbineChannels, matrix_loads
+from model.turbine.structure.channels import TurbineChannels, matrix_loads, rigid_rotor_kinematics
 from model.turbine.structure.frame import with_platform
-from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
+from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS, Kinematics
 from model.turbine.structure.loads import LinearLoads
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
@@ -61,6 +61,11 @@ class LinearTurbine(ABC):
     @abstractmethod
     def structure(self) -> TurbineStructure:
         """The structural data, with the yaw angle of the nacelle."""
+
+    @property
+    @abstractmethod
+    def kinematics(self) -> Kinematics:
+        """How its parts move with its degrees of freedom."""
 
     @property
     @abstractmethod
@@ -208,6 +213,11 @@ class MatrixTurbine(LinearTurbine):
         """The structure, which must be known."""
         assert self.known_structure is not None
         return self.known_structure
+
+    @property
+    def kinematics(self) -> Kinematics:
+        """Those of the structure with a rigid rotor."""
+        return rigid_rotor_kinematics(self.matrices, self.structure, self.sections)
 
     @cached_property
     def _channels_and_loads(self) -> tuple[TurbineChannels, LinearLoads, NDArray]:

@@ -332,6 +332,11 @@ class Pose:
         """Return positions (poses, 3) of a point (3,) in nacelle axes from the tower top [m]."""
         return self.top + self.nacelle @ np.asarray(position)
 
+    def on_last_section(self, position: ArrayLike) -> NDArray:
+        """Return positions (poses, 3) of a point (3,) in the axes of the last of the `heights`."""
+        axes = self.platform @ rotation(self._section_slopes[:, -1])
+        return self._section_centres[:, -1] + axes @ np.asarray(position)
+
     def _bent_tower(self) -> tuple[NDArray, NDArray, NDArray]:
         """Return the geometry of the bent tower at the `tower_points`.
 
