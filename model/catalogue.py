@@ -504,7 +504,7 @@ CHANNELS = {channel.name: channel for channel in chain(_DEFINITIONS, *_HYDRO_DEF
 _TENSION = re.compile(r"T(_a)?\[(\d+)\]")
 _AT_HEIGHT = re.compile(r"Twr([FM][xyz]|Mxy)@(.+)m")
 _AIR_GAP = re.compile(r"RelElev(\d+)")
-POINT_NAME = r"[A-Za-z][A-Za-z0-9_]{0,31}"
+POINT_NAME = r"[A-Za-z][A-Za-z0-9_]*"
 """A regular expression of the names of points, which FMI, netCDF and record files all accept."""
 _POINT_MOTIONS = {  # by ElastoDyn's letters for a translation
     "TD": ("displacement", "m"),

@@ -59,8 +59,8 @@ class Point:
     def __post_init__(self) -> None:
         if not re.fullmatch(POINT_NAME, str(self.name)):
             raise ValueError(
-                f"{self.name!r} cannot name a point; begin with a letter, and use at most 32 of"
-                " the letters a to z, digits and underscores"
+                f"{self.name!r} cannot name a point; begin with a letter, and use only the"
+                " letters a to z, digits and underscores"
             )
         position = np.asarray(self.position, dtype=float)
         if position.shape != (3,) or not np.isfinite(position).all():

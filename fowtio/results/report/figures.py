@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -26,6 +27,7 @@ from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
+from model.catalogue import point_channels
 from model.frequencies import in_band
 from model.loads.channels import ChannelResponse
 from model.mooring.channels import upper_tensions
@@ -48,6 +50,8 @@ def drawings(
         yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
         yield _logarithmic(where, transfers, MOTIONS, "motions")
         yield _logarithmic(where, transfers, (*TOWER_BASE, *_NACELLE, *tensions), "loads")
+        for point in operating_points.model.options.extras.points:
+            yield _of_point(point.name, where, transfers)
     if any(has_wind(item) for item in loads):
         yield _rao_wind(loads)
     for item in loads:
@@ -97,6 +101,16 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
         caption="Per metre of wave amplitude over the period of the waves, with the drag "
         "linearised for each load case.",
         figure=Chart(panels=panels),
+    )
+
+
+def _of_point(name: str, where: str, transfers: Sequence[Curves]) -> Drawing:
+    """Draw the `_linear` RAOs of a point's displacements, accelerations and relative elevation."""
+    displacements, _, accelerations, elevation = point_channels(name)
+    return replace(
+        _linear(where, transfers, (*displacements, *accelerations, *elevation)),
+        name=f"rao_point_{name}{_suffix(where)}",
+        title=f"Response amplitude operators of point {name}{_at(where)}",
     )
 
 
