@@ -46,7 +46,10 @@ def with_needed_digits(form: ModalForm) -> ModalForm:
 
     # Inputs and outputs have different units, so each is measured by its largest response.
     response = np.abs(form.state_response(_PROBED)).max(axis=0) + np.abs(form.d)
-    output_size = _largest(response / _largest(response, axis=0), axis=1)
+    # An input that only passes through to one output says nothing about the size of that output.
+    # It would make a wave elevation in m seem as large as a moment in N m.
+    is_telling = np.count_nonzero(response, axis=0) > 1
+    output_size = _largest(is_telling * response / _largest(response, axis=0), axis=1)
     input_size = _largest(response / output_size, axis=0)
 
     def of_mode(by_state: NDArray) -> NDArray:

@@ -419,6 +419,13 @@ def test_modes_that_cancel_keep_more_digits(distance, fits_single):
     assert transfer_functions(stored, [0.4]).item() == pytest.approx(expected, rel=1e-5)
 
 
+def test_a_direct_input_leaves_the_digits_of_a_small_output():
+    """A lag gives a moment of 1e8 and a rise of 1, to which a wave elevation is added directly."""
+    space = _space(-np.eye(1), np.array([[1.0, 0.0]]), np.array([[1e8], [1]]), np.diag([0, 1.0]))
+    stored = with_needed_digits(modal_form(space))
+    assert transfer_functions(stored, [0.4])[0, 1, 0] == pytest.approx(1 / (1 + 0.4j), rel=1e-5)
+
+
 def test_rounding_keeps_the_significant_bits():
     rounded = with_bits(np.array([np.pi * (1 - 0.3j), 0.0]), 4)  # π is 11.001001... in binary
     assert rounded.dtype == np.complex64
