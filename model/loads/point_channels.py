@@ -6,6 +6,7 @@ Theory: docs/reference/channels.md#points
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -30,8 +31,8 @@ def point_outputs(system: System, mean: MeanPosition, point: Point) -> LinearOut
     shift = moving.positions(mean.offset[None])[0] - moving.at_rest
     displacement, velocity, acceleration, elevation = point_channels(point.name)
 
-    def outputs(names: Sequence[str], **terms: NDArray) -> LinearOutputs:
-        return make_outputs(names, list(si_units(*names).values()), system.dofs, **terms)  # type: ignore[arg-type]
+    def outputs(names: Sequence[str], **terms: Any) -> LinearOutputs:
+        return make_outputs(names, list(si_units(*names).values()), system.dofs, **terms)
 
     return join_outputs(
         [
