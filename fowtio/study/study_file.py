@@ -47,6 +47,7 @@ from fowtio.study.parts import (
     read_tower,
     rotor_entry,
 )
+from fowtio.study.points import POINTS, read_points
 from fowtio.study.references import (
     REFERENCE_TABLES,
     DecayReference,
@@ -436,6 +437,8 @@ class Study:
         In ascending order of wind speed.
     cases : tuple of LoadCase
         Empty: the sea of the deck.
+    point_lines : mapping
+        The line in the file of each point of `options.extras.points`, by its name.
     gives_duration : bool
         Whether the file states `Duration`, which a site then does not replace.
     references, decays : tuple
@@ -497,6 +500,7 @@ class Study:
     cases: tuple[LoadCase, ...] = ()
     options: Options = field(default_factory=Options)
     settings: Settings = field(default_factory=Settings)
+    point_lines: Mapping[str, int] = field(default_factory=dict)
     gives_duration: bool = False
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
@@ -686,6 +690,7 @@ STUDY_FILE = Schema(
         "VARIANTS": (VARIANTS,),
         "FARM": FARM,
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
+        "POINTS": (POINTS,),
         "PUBLISHED NATURAL PERIODS": (
             TableSchema("NPub", "published", "PUBLISHED PERIODS", _PERIODS),
         ),
@@ -751,6 +756,7 @@ def _read_study(path: Path) -> Study:
     hydro_options = _hydro_options(contents)
     if (variants := read_variants(contents)) and farm is not None:
         contents.problem("variants", "a farm has no VARIANTS; write a study for each")
+    points, point_lines = read_points(contents)
 
     # Check the inputs against each other.
     _check_frequencies(contents)
@@ -783,7 +789,8 @@ def _read_study(path: Path) -> Study:
         hydro_additional=tuple(additional.lower().replace(",", " ").split()) or None,
         linearisations=linearisations,
         cases=cases,
-        options=contents.make(Options, extras=contents.make(ExtraOutputs)),
+        options=contents.make(Options, extras=contents.make(ExtraOutputs, points=points)),
+        point_lines=point_lines,
         settings=contents.make(Settings),
         # `cells` has the line and key of every value that the file does not leave at DEFAULT.
         gives_duration=(contents.lines.get("duration"), "duration") in contents.cells,
