@@ -55,15 +55,19 @@ def turbine_origin(
 
     loads = model.turbines[-1].kind(model).loads if model.turbines else None
     if loads == BLADES:
-        text = (
-            f"The turbine operates {loop}. fowtio uses its blade model, with ElastoDyn's structure"
-        )
+        text = f"In operation, the turbine runs {loop}. fowtio uses its blade model, with ElastoDyn's structure"
         return TurbineOrigin(BLADES, f"{text} and {blades}.", of_files)
     if loads == "table":
-        kind, text = "table", f"The turbine operates {loop} with the loads of a rotor table."
+        kind, text = (
+            "table",
+            f"In operation, the turbine runs {loop} with the loads of a rotor table.",
+        )
     elif loads == MATRICES and (model.closed_loop or model.wind_speeds):
         source = study.turbine.path.name if study.turbine else "the .lin files"
-        kind, text = MATRICES, f"The turbine operates {loop} with the matrices of {source}"
+        kind, text = (
+            MATRICES,
+            f"In operation, the turbine runs {loop} with the matrices of {source}",
+        )
         text += f", because {reason}." if reason and not study.turbine else "."
     else:
         kind, text = "none", "The turbine is parked, because no file gives its operation in wind."
