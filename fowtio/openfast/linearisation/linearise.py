@@ -199,7 +199,7 @@ def linearise(
         or read_input(linearisations.points[0].deck, PRIMARY).integer("CompElast") != 1
     ):
         return linearisations
-    _copy_inputs(deck, source.log.parsed, folder)
+    _copy_inputs(deck, list(source.log.parsed), folder)
     return replace(
         linearisations, study=_write_study(deck, source.load_cases, linearisations.points, folder)
     )

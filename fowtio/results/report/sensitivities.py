@@ -22,7 +22,7 @@ _LINEAR = "The figures are linear, without nonlinear records."
 def with_sensitivities(document: Document, found: Sensitivities) -> Document:
     """Return the document of a study with the ranking of its inputs."""
     ranking, slopes = _ranking(found), _slopes(found)
-    content = [ranking, Figures(group="sensitivities")]
+    section = Section("Sensitivities", [ranking, Figures(group="sensitivities")], fold=[slopes])
     data = {
         "figures": {label: figure._asdict() for label, figure in found.figures.items()},
         "inputs": {
@@ -34,7 +34,7 @@ def with_sensitivities(document: Document, found: Sensitivities) -> Document:
         document,
         summary=[*document.summary, ranking],
         details=[*document.details, slopes],
-        sections=[Section("Sensitivities", content, fold=[slopes]), *document.sections],
+        sections=[section, *document.sections],
         sheets=[*document.sheets, ("Sensitivities", [ranking, slopes])],
         drawings=lambda: (*document.drawings(), _drawing(found)),
         data={**document.data, "sensitivities": data},
@@ -45,7 +45,7 @@ def _ranking(found: Sensitivities) -> Table:
     """Return each input with the figure that it changes most."""
     labels = list(found.figures)
     most = {name: int(np.nan_to_num(np.abs(row)).argmax()) for name, row in found.slopes.items()}
-    cells = {
+    cells: dict[str, list] = {
         "Input": list(most),
         "Figure that changes most": [labels[k] for k in most.values()],
         "Load case": [found.figures[labels[k]].case for k in most.values()],

@@ -55,8 +55,8 @@ def turbine_origin(
 
     loads = model.turbines[-1].kind(model).loads if model.turbines else None
     if loads == BLADES:
-        text = f"In operation, the turbine runs {loop}. fowtio uses its blade model, with ElastoDyn's structure"
-        return TurbineOrigin(BLADES, f"{text} and {blades}.", of_files)
+        text = f"In operation, the turbine runs {loop}. fowtio uses its blade model"
+        return TurbineOrigin(BLADES, f"{text}, with ElastoDyn's structure and {blades}.", of_files)
     if loads == "table":
         kind, text = (
             "table",

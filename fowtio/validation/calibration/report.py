@@ -61,8 +61,8 @@ def calibration_document(result: Calibration, path: Path) -> Document:
             lead=f"{lead} The calibrated study is {path.name}. {PREDICTION_AND_REPLAY}",
             verdicts=verdicts,
             tables=[coefficients, *validation.cover.tables],
-            command=" ".join([f'fowtio calibrate "{result.study.path.name}"', *result.arguments]),
         ),
+        provenance=replace(validation.provenance, command=()),  # it is not that of validate
         alerts=[*result.alerts, *validation.alerts],
         summary=[
             lead,

@@ -133,7 +133,7 @@ def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Stud
         if study.options.wave_drift != "full":
             yield switch(subject, "WaveDrift", "full")
         if model.drift is None and model.drift_members is None:
-            file = _drift_file(source.files, study.deck)
+            file = _drift_file(list(source.log.parsed), study.deck)
             if file and study.options.wave_drift != "none":
                 path = relative_path(file, study.path.parent).as_posix()
                 yield switch(subject, "DriftFile", path)

@@ -172,9 +172,14 @@ def test_report_is_one_page_with_everything(written):
 
 def test_workbook_has_the_same_numbers(written, wind):
     book = openpyxl.load_workbook(written[0] / "validation.xlsx", read_only=True)
-    assert {"Overview", "white_noise", "operating", "operating (2)", "Decay tests", "Files"} <= set(
-        book.sheetnames
-    )
+    assert {
+        "Overview",
+        "white_noise",
+        "operating",
+        "operating (2)",
+        "Decay tests",
+        "Provenance",
+    } <= set(book.sheetnames)
     rows = list(book["operating"].iter_rows(values_only=True))
     head = next(r for r in rows if "σ error [%]" in r)
     pitch = next(r for r in rows[rows.index(head) :] if r[0] == "PtfmPitch")
