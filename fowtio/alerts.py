@@ -10,7 +10,7 @@ code reads them. A message gives the consequence for a result, and then the caus
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from html import escape
 from pathlib import Path
@@ -106,6 +106,16 @@ class Alert:
     def __str__(self) -> str:
         files = f"This concerns {first_few(self.files)}." if self.files else ""
         return " ".join(filter(None, (self.message, files, self.remedy)))
+
+    def with_texts(self, change: Callable[[str], str]) -> Alert:
+        """Return the alert with a function applied to each text that can name a file."""
+        return replace(
+            self,
+            kind=change(self.kind),
+            message=change(self.message),
+            remedy=change(self.remedy),
+            files=tuple(map(change, self.files)),
+        )
 
 
 def note(

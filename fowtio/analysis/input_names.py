@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import islice
 from typing import NamedTuple
 
+import numpy as np
+
 from model.dynamics.rigid_body import RigidBody, joined
+from model.hull.elastic import ElasticHull
+from model.mooring.network import MooringSystem
 
 
 class Input(NamedTuple):
@@ -33,9 +38,9 @@ INPUTS = {
     "PtfmRIner": Input("platform.inertia.0.0", "kg m^2", "its inertia in roll"),
     "PtfmPIner": Input("platform.inertia.1.1", "kg m^2", "its inertia in pitch"),
     "PtfmYIner": Input("platform.inertia.2.2", "kg m^2", "its inertia in yaw"),
-    "PtfmVol0": Input("hydro.volume", "m^3", "displaced volume; it changes only the buoyancy"),
     "NacMass": Input("nacelle.mass", "kg", "mass of the nacelle"),
-    **_components("NacCM{axis}n", "xyz", "nacelle.centre.{k}", "m", "{axis} of its centre"),
+    "NacCM": Input("nacelle.centre", "m", "its centre of mass, from the tower top"),
+    **_components("NacCM{axis}n", "xyz", "nacelle.centre.{k}", "m", "{axis} of that centre"),
     "HubMass": Input("rotor.hub_mass", "kg", "mass of the hub"),
     "HubIner": Input("rotor.hub_inertia", "kg m^2", "inertia of the hub about the shaft"),
     "GenIner": Input("drivetrain.generator_inertia", "kg m^2", "inertia of the generator"),
@@ -77,5 +82,35 @@ def exchanged(whole: RigidBody, old: RigidBody, new: RigidBody) -> RigidBody:
     removed = replace(old, mass=-old.mass, inertia=-old.inertia)
     mass = whole.mass - old.mass + new.mass
     if abs(mass) <= 1e-12 * old.mass:  # nothing remains that would have a centre
-        return replace(whole, mass=0.0)
+        # One more kilogram keeps the centre, and has no inertia about it.
+        heavier = replace(whole, mass=whole.mass + 1.0)
+        return replace(whole, mass=0.0, inertia=joined([heavier, removed, new]).inertia)
     return joined([whole, removed, new])
+
+
+def with_base_mass(hull: ElasticHull, old: RigidBody, new: RigidBody) -> ElasticHull:
+    """Return an elastic hull that carries another of ElastoDyn's platforms at the tower base."""
+    base = hull.frame.joints[list(hull.frame.base[:1])]
+    at_base = (
+        k
+        for k, (anchor, body) in enumerate(hull.masses)
+        if (anchor == base).all(axis=1).any() and np.isclose(body.mass, old.mass, atol=1e-3)
+    )
+    masses = list(hull.masses)
+    for k in islice(at_base, 1):
+        masses[k] = masses[k]._replace(body=new)
+    return replace(hull, masses=tuple(masses))
+
+
+def with_damping_ratios(old: MooringSystem, new: MooringSystem) -> MooringSystem:
+    """Return changed lines that keep the damping ratios which their file gives.
+
+    MoorDyn's BA is then ζ × segment length × √(m EA). In a viscoelastic rope, it is that of creep.
+    """
+    if (dynamics := new.dynamics) is None or not dynamics.by_ratio.any():
+        return new
+    before, after = (x.length * np.sqrt(x.mass_per_length * x.axial_stiffness) for x in (old, new))
+    factor = np.where(dynamics.by_ratio > 0, after / before, 1.0)
+    damping = dynamics.damping * np.where(dynamics.creep_damping > 0, 1.0, factor)
+    creep_damping = dynamics.creep_damping * factor
+    return replace(new, dynamics=replace(dynamics, damping=damping, creep_damping=creep_damping))

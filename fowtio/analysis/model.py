@@ -12,7 +12,13 @@ from numpy.typing import ArrayLike, NDArray
 
 from fowtio.alerts import require_plausible, with_count
 from fowtio.analysis import validity
-from fowtio.analysis.input_names import INPUT_PATHS, exchanged, input_path
+from fowtio.analysis.input_names import (
+    INPUT_PATHS,
+    exchanged,
+    input_path,
+    with_base_mass,
+    with_damping_ratios,
+)
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -460,13 +466,18 @@ class Model:
         part, _, rest = path.partition(".")
         whole, old = getattr(self, part), self._as_in_files(part)
         new = changed(old, rest, change)
+        parts = {}
+        if part == "platform" and self.hull is not None:
+            parts["hull"] = with_base_mass(self.hull, old, new)
+        if part == "mooring":
+            new = with_damping_ratios(old, new)
         if isinstance(whole, RigidBody) and old is not whole:
             if min(new.mass, *np.diag(new.inertia)) < -1e-9 * whole.mass:
                 raise ValueError("a mass or a moment of inertia cannot be negative")
             new = exchanged(whole, old, new)
         if part == "additional" and self.source:
             new = replace(new, stiffness=new.stiffness - self.source.ballast_stiffness)
-        return replace(self, **{part: new})
+        return replace(self, **parts, **{part: new})
 
     @property
     def tower_tube(self) -> TowerTube:

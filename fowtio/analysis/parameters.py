@@ -16,6 +16,7 @@ from fowtio.errors import ModelError
 from model.values import element
 
 _MOST_NUMBERS = 200  # of an array that is written out
+_LONGEST = 4000  # characters of a list that is written out
 _ATTRIBUTES = {
     "tower.diameter": ("m", "diameter of the tower's tube; mass and stiffness follow"),
     "tower.wall": ("m", "its wall thickness; mass and stiffness follow"),
@@ -26,6 +27,7 @@ _ATTRIBUTES = {
     "mooring.dynamics.drag": ("-", "transverse drag coefficient, by line"),
     "mooring.dynamics.added_mass": ("-", "transverse added-mass coefficient, by line"),
     "mooring.position": ("m", "anchors, fairleads and connections"),
+    "hydro.volume": ("m^3", "displaced volume of all parts; it changes only the buoyancy"),
     "hydro.hydrostatic_stiffness": ("N/m, N, N m", "stiffness of the buoyancy"),
 }
 _GAINS = {
@@ -102,7 +104,9 @@ def value_text(value: Any) -> str:
     if isinstance(value, np.ndarray | np.generic):
         return value_text(value.tolist())
     if isinstance(value, tuple | list):
-        return f"[{', '.join(map(value_text, value))}]"
+        text = f"[{', '.join(map(value_text, value))}]"
+        digest = hashlib.sha256(text.encode()).hexdigest()
+        return text if len(text) <= _LONGEST else f"{len(value)} items with the SHA-256 {digest}"
     if isinstance(value, float | complex):
         return f"{value:.12g}"
     is_plain = value is None or isinstance(value, str | int)

@@ -187,7 +187,8 @@ def init(
     first_step = "" if agreement.holds else "correct what the alerts name, then    "
     if not is_complete(study_file):
         first_step = "replace every UNKNOWN in it, then    "
-    steps = f"{study_file}\nnext: {first_step}fowtio check {study_file}    fowtio run {study_file}"
+    quoted = f'"{study_file}"' if " " in str(study_file) else study_file
+    steps = f"{study_file}\nnext: {first_step}fowtio check {quoted}    fowtio run {quoted}"
     remarks = [Verbatim("\n".join(f"note: {text}" for text in texts))] if texts else []
     return Document(
         alerts=[*agreement.alerts, *(note for note in notes if isinstance(note, Alert))],

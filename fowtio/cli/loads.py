@@ -317,7 +317,9 @@ def loads(
             work=work,
         )
         document = fatigue_document(lifetime)
-        document = with_handover(document, hand_over(lifetime, work), folder)
+        document = with_handover(
+            document, hand_over(lifetime, work), folder, with_inputs=with_inputs
+        )
 
     # Without any requirement of the user, the command only computes loads and checks nothing.
     if lifetime.verdict.result == FAILED and lifetime.settings.has_requirement:

@@ -20,6 +20,7 @@ from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.progress import prefixed
 from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
+from fowtio.report.used_inputs import InputCopies
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import ADDED
 from fowtio.study.load_cases import LOAD_CASES, load_case_row
@@ -283,10 +284,24 @@ def _for_openfast(case: LoadCase, speeds: Sequence[float]) -> LoadCase:
     return replace(case, wind_speed=speed, sea=plain, more_seas=(), water_level=0.0)
 
 
-def with_handover(document: Document, handover: Handover | None, folder: Path) -> Document:
-    """Return the document with the study file of load cases for OpenFAST, and notes on it."""
+def with_handover(
+    document: Document, handover: Handover | None, folder: Path, *, with_inputs: bool = False
+) -> Document:
+    """Return the document with the study file of load cases for OpenFAST, and notes on it.
+
+    `with_inputs`, that study names the copies of the input files in the `folder`.
+    """
     if handover is None:
         return document
+
+    def write(target: Path) -> None:
+        if not with_inputs:
+            write_file(target, handover.text(folder))
+            return
+        copy = InputCopies(document.provenance.completed()).place(handover.study.path)
+        study = replace(handover.study, path=target.parent / copy)
+        write_file(target, replace(handover, study=study).text(target.parent))
+
     path = folder / FILE
     notes = list(_notes(handover))
     command = (
@@ -310,10 +325,7 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
         ],
         details=[*document.details, Bullets("Hand-over", notes), Verbatim(command)],
         closing=[*document.closing, *(closing if options else [])],
-        attachments={
-            **document.attachments,
-            FILE: lambda to: write_file(to, handover.text(folder)),
-        },
+        attachments={**document.attachments, FILE: write},
         data={**document.data, "handover": data},
     )
 

@@ -20,7 +20,7 @@ from fowtio.report.html import html_pieces, to_html
 from fowtio.report.plot import draw_all
 from fowtio.report.provenance import Provenance
 from fowtio.report.table import Table, columns
-from fowtio.report.used_inputs import InputCopies, write_study_copy
+from fowtio.report.used_inputs import USED_INPUTS, InputCopies
 from fowtio.report.workbook import Numbers, write_workbook
 from fowtio.resources import installed_program
 
@@ -57,10 +57,6 @@ def write_document(
         return document
     report = Path(folder) / f"{document.name}.html"
     with atomic_folder(folder, lambda: _earlier_files(report, document.provenance)) as temporary:
-        for name, write in document.attachments.items():
-            log.info(f"writing {name}")
-            write(path_inside(temporary, name))
-
         pictures = {}
         if figures or images:
             as_files = images or document.cover is None
@@ -70,10 +66,14 @@ def write_document(
         provenance = replace(document.provenance.completed(), with_inputs=with_inputs)
         document = replace(document, provenance=provenance)
         if not with_inputs:
-            write_study_copy(provenance, temporary)
+            _write_study(provenance, temporary, report)
         elif problems := InputCopies(provenance).write(temporary):
             remedy = f"All other files are written; put the right files into {report.parent}."
             document = replace(document, error=OutputError(" ".join([*problems, remedy])))
+
+        for name, write in document.attachments.items():
+            log.info(f"writing {name}")
+            write(path_inside(temporary, name))
         if document.sheets:
             log.info("writing the workbook")
             _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
@@ -92,6 +92,20 @@ def write_document(
             write_file(temporary / report.name, html_pieces(document, pictures, digests))
         written_files = [report.parent / name for name in _contents(temporary)]
     return replace(document, files=[*written_files, *document.files])
+
+
+def _write_study(provenance: Provenance, temporary: Path, report: Path) -> None:
+    """Write the study as it was read, if the first input is one, into the new files of a report."""
+    study = next(iter(provenance.files), None)
+    if study is None or study.content is None:
+        return
+    name = Path(USED_INPUTS, study.path.name)
+    # Another report in the folder may have been made from an earlier state of the study.
+    present, others = report.parent / name, set(report.parent.glob("*.html")) - {report}
+    differs = present.is_file() and sha256(present) != study.sha256
+    if differs and any(present in _earlier_files(other, Provenance()) for other in others):
+        name = name.with_stem(f"{name.stem}_{report.stem}")
+    write_file(path_inside(temporary, name), study.content)
 
 
 def _print_pdf(page: str, target: Path) -> None:
@@ -127,8 +141,16 @@ def _contents(folder: Path) -> list[str]:
 
 
 def _write_sheets(document: Document, path: Path) -> None:
+    def relative(table: Table) -> Table:
+        shorten = document.provenance.without_folders
+        rows = (tuple(shorten(x) if isinstance(x, str) else x for x in row) for row in table.rows)
+        return replace(table, rows=tuple(rows), note=shorten(table.note))
+
     sheets = [
-        (name, content if isinstance(content, Numbers) else [t for t in content if t is not None])
+        (
+            name,
+            content if isinstance(content, Numbers) else list(map(relative, filter(None, content))),
+        )
         for name, content in document.sheets
     ]
     sheets.append(("Provenance", _provenance_tables(document.provenance)))
@@ -138,7 +160,7 @@ def _write_sheets(document: Document, path: Path) -> None:
 def _provenance_tables(provenance: Provenance) -> list[Table]:
     commands = []
     if provenance.command:
-        commands.append(("In the folder of the study", provenance.command_line()))
+        commands.append((f"In {provenance.place_of_command}", provenance.command_line()))
     if provenance.command and provenance.with_inputs:
         commands.append(("In this folder", InputCopies(provenance).command_line))
     headings = columns("Where | Command")

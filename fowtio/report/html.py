@@ -104,7 +104,7 @@ def html_pieces(
     printed = [section["number"] for section in sections if section["printed"]]
     refers_to_notes = any(bullets.items for bullets in notes) and not cover.for_client
 
-    return environment.get_template("report.html.j2").generate(
+    pieces = environment.get_template("report.html.j2").generate(
         version=__version__,
         date=datetime.date.today().isoformat(),
         title=document.title,
@@ -122,6 +122,7 @@ def html_pieces(
         explorer=EXPLORER if EXPLORER in files else "",
         files="|".join(f"{digest} {name}" for name, digest in files.items()),
     )
+    return map(document.provenance.without_folders, pieces)
 
 
 def _notes(alerts: Sequence[Alert]) -> list[str]:
@@ -293,7 +294,7 @@ def _provenance(provenance: Provenance) -> Section:
     """Return the appendix, which says what made the results."""
     content: list[Block] = [provenance.change_table(), provenance.version_table()]
     if command := provenance.command_line():
-        words = "To repeat this analysis, in the folder of the study:"
+        words = f"To repeat this analysis, in {provenance.place_of_command}:"
         content = [words, Verbatim(command), *content]
     if provenance.with_inputs and command:
         words = "To repeat it from the copies of the input files, in the folder of this report:"

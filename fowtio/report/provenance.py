@@ -8,6 +8,7 @@ import platform
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from html import escape
 from importlib import metadata
 from pathlib import Path
 from typing import Any, Self
@@ -15,8 +16,11 @@ from typing import Any, Self
 from fowtio import __version__
 from fowtio.formats.file_log import FileLog, InputFile, current_command
 from fowtio.report.table import Column, Table, columns
+from model.reuse import cached_property
 
 _LIBRARIES = ("numpy", "scipy", "numba")
+# Of a text: plain, and as Python and Jinja escape it for HTML
+_NOTATIONS = (str, escape, lambda text: escape(text).replace("&#x27;", "&#39;"))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -59,12 +63,36 @@ class Provenance:
 
     def name_of(self, path: Path) -> str:
         """Return a path relative to the study, or the name alone if they share no folder."""
-        path, folder = Path(os.path.abspath(path)), (self.log.paths or [path])[0].parent
+        first, _ = next(iter(self.log.files), (path, ""))
+        path, folder = Path(os.path.abspath(path)), Path(os.path.abspath(first)).parent
         try:
             shares_folder = len(Path(os.path.commonpath([path, folder])).parts) > 1
             return Path(os.path.relpath(path, folder)).as_posix() if shares_folder else path.name
         except ValueError:  # another drive
             return path.name
+
+    def without_folders(self, text: str) -> str:
+        """Return a text or a piece of HTML with its absolute paths made relative to the study."""
+        relative, pattern = self._folders
+        return pattern.sub(lambda match: relative[match[0]], text) if relative else text
+
+    @cached_property
+    def _folders(self) -> tuple[dict[str, str], re.Pattern[str]]:
+        """What replaces each absolute folder of the inputs, and a pattern of these folders."""
+        paths = [path for path, _ in self.log.files] + [*self.log.paths, *self.log.named]
+        paths += [word for word in self.command if isinstance(word, Path)]
+        relative = {}
+        for folder in {parent for path in paths for parent in path.parents if parent.name}:
+            name = self.name_of(folder / "_").removesuffix("_")
+            for spelling in (f"{folder}{os.sep}", f"{folder.as_posix()}/"):
+                relative |= {written(spelling): written(name) for written in _NOTATIONS}
+        longest_first = sorted(relative, key=len, reverse=True)
+        return relative, re.compile(rf"(?<![\w./<+-])(?:{'|'.join(map(re.escape, longest_first))})")
+
+    @property
+    def place_of_command(self) -> str:
+        """The folder in which the `command_line` is to be run, in words."""
+        return f"the folder of {self.log.paths[0].name}" if self.log.files else "the working folder"
 
     def command_line(self, name_of: Callable[[Path], str] | None = None) -> str:
         """Return the command as a text; by default, it is to be run in the folder of the study."""

@@ -44,6 +44,7 @@ DECIMALS = {
     "bytes": 0,
     "mm": 1,
 }
+_OF_CHANNELS = DECIMALS | {"m/s": 3}  # a motion is slower than the wind
 _EXPONENTIAL = re.compile(r"(?<![\w./\\])(?<!\w-)\d(?:\.\d+)?e[-+−]\d\d+(?![\w/\\]|\.\w)")
 SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
 _SPACE = "\N{NARROW NO-BREAK SPACE}"
@@ -289,7 +290,7 @@ class Table:
             return value
         if column.scientific is not None:
             return scientific(value, column.scientific)
-        text = number(value, self.unit(row, k), column.decimals)
+        text = number(value, decimals=_decimals(column, self.unit(row, k)))
         if self.digits and "." in text and column.decimals is None:
             # Decimals beyond `self.digits` are dropped; the integer part is never rounded.
             whole, _, fraction = text.lstrip("−0").partition(".")
@@ -502,11 +503,17 @@ def scientific(value: float | None, digits: int) -> str:
     return "0" if value == 0 else f"{value:.{digits}e}".replace("-", "−")
 
 
+def _decimals(column: Column, unit: str) -> int | None:
+    """Return the decimals of a cell with this unit; None for four significant digits."""
+    by_unit = _OF_CHANNELS if column.unit == ROW else DECIMALS
+    return by_unit.get(unit) if column.decimals is None else column.decimals
+
+
 def excel_format(column: Column, unit: str) -> str:
     """Return the number format of a spreadsheet cell with this unit."""
     if column.scientific is not None:
         return "0." + "0" * column.scientific + "E+00"
-    digits = DECIMALS.get(unit) if column.decimals is None else column.decimals
+    digits = _decimals(column, unit)
     if digits is None:
         return "General"
     return "#,##0" + ("." + "0" * digits if digits else "")

@@ -25,13 +25,6 @@ _ABSOLUTE_PATH = re.compile(
 )
 
 
-def write_study_copy(provenance: Provenance, folder: Path) -> None:
-    """Write the study as it was read into a folder of results, if the first input is one."""
-    for study in provenance.files[:1]:
-        if study.content is not None:
-            write_file(path_inside(folder, USED_INPUTS, study.path.name), study.content)
-
-
 @dataclass(frozen=True, eq=False)
 class InputCopies:
     """All input files in their own layout, below the folder that they have in common."""

@@ -73,6 +73,7 @@ def study_dataset(
         **_line_tensions(loads),
     }
     provenance = analysis_provenance(operating_points).completed()
+    alerts = [alert.with_texts(provenance.without_folders) for alert in alerts]
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return (
         case_dataset(loads, outline=outline)

@@ -40,13 +40,13 @@ def mode_figures(item: LoadCaseResult) -> dict[str, KeyFigure]:
 
 
 def response_figures(item: LoadCaseResult) -> dict[str, KeyFigure]:
-    """Return the main expected maxima and DELs of a load case, by their labels."""
+    """Return the main expected maxima and DELs of a load case as magnitudes, by their labels."""
     statistics = item.all_statistics
     figures = {}
     for label, channels, statistic in _responses(item):
         if channels := [name for name in channels if name in statistics.names]:
             selected = statistics.select(channels)
-            value = float(getattr(selected, statistic).max())
+            value = float(np.abs(getattr(selected, statistic)).max())
             figure = KeyFigure(value, selected.units[0], item.case.name)
             figures[f"{label}, {_STATISTICS[statistic]}"] = figure
     return figures

@@ -88,7 +88,7 @@ def sensitivities(
     Raises
     ------
     ModelError
-        The model has no such input, or a load case of the unchanged model has no result.
+        An input is unknown or zero, or a load case of the unchanged model has no result.
 
     Examples
     --------
@@ -120,6 +120,8 @@ def ranked_inputs(
         inputs = [name for name in _INPUTS if np.any(values.get(name, 0.0))]
     for name in inputs:  # a wrong name must not wait for the others
         model.scaled(name, 1.0)
+        if not np.any(model.value(name)):
+            raise ModelError(f"{name} is zero, and so is 1 % of it; give it a value in a variant")
     figures = {
         label: figure
         for label, figure in figures.items()

@@ -41,7 +41,7 @@ class InputChange:
         if not isinstance(old, float | np.ndarray):
             raise ModelError(
                 f"{self.name} is no number or array of this model; fowtio check --parameters lists"
-                " those"
+                " those, and their elements are counted from 0"
             )
         if self.value is None:
             assert self.factor is not None
@@ -53,7 +53,7 @@ class InputChange:
         return model.with_value(self.name, np.resize(self.value, np.shape(old)))
 
 
-VARIANTS = TableSchema("NVariants", "variants", "VARIANTS", entries(InputChange))
+VARIANTS = TableSchema("NVariants", "variants", "VARIANTS", entries(InputChange), names_inputs=True)
 
 
 def read_variants(contents: Contents) -> tuple[InputChange, ...]:

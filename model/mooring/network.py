@@ -72,6 +72,8 @@ class LineDynamics:
         [-] times its mean tension. Both are zero in an elastic line.
     creep_damping : (..., lines) array, optional
         Damping [N s] of the slow element of a viscoelastic rope; see `complex_stiffness`.
+    by_ratio : (..., lines) array, optional
+        1 where the file gives the damping as a ratio, so that it follows a change of the line.
     clamp : (..., lines, 2, 3) array, optional
         Unit tangents, from end a towards end b, that the points hold at both ends of a cable at
         zero offset. They turn with the point. An end with a zero vector is pinned.
@@ -88,6 +90,7 @@ class LineDynamics:
     stiffness_per_tension: NDArray = _ZEROS
     creep_damping: NDArray = _ZEROS
     clamp: NDArray = _ZEROS
+    by_ratio: NDArray = _ZEROS
 
     __repr__ = brief_repr
 

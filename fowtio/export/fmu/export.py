@@ -238,7 +238,7 @@ def export_fmu(
     substitutes = substitute_alerts(operating_points.model, result.point)
     messages = [alert.message for alert in (*substitutes, *fmu_alerts)]
     provenance = provenance_of(operating_points.model, operating_points.settings).completed()
-    notes = description.notes | {"omitted": messages}
+    notes = description.notes | {"omitted": list(map(provenance.without_folders, messages))}
     description = replace(description, notes=notes, provenance=provenance.data())
 
     files = {}

@@ -128,7 +128,9 @@ class Deck(Modules):
         try:
             return read_aerodyn(primary.file("AeroFile"), self.elastodyn.path, sound_speed)
         except FormatError as error:
-            note_doubtful(Path(error.path))  # a deck can do without its blades
+            # A deck can do without its blades, so their files may be anything.
+            if error.path not in (self.path, self.elastodyn.path):
+                note_doubtful(Path(error.path))
             raise
 
     @cached_property

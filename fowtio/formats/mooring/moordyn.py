@@ -600,7 +600,9 @@ def _axial_dynamics(
         )
     damping = 0.0 if is_curve else number_at(file.path, i, static_ba)
     _, mass, static, curve = _line_type(file, i, row)
-    if damping < 0:  # a negative BA is minus a damping ratio ζ: BA = ζ × segment length × √(m EA)
+    if (
+        by_ratio := damping < 0
+    ):  # a negative BA is minus a damping ratio ζ: BA = ζ × segment length × √(m EA)
         damping *= -segment_length * np.sqrt(abs(mass * static))
 
     if len(dynamic_terms) > 2 or len(dynamic_ba) > min(len(dynamic_terms), 1):
@@ -617,6 +619,7 @@ def _axial_dynamics(
         "creep_damping": damping if dynamic_terms else 0.0,
         "dynamic_stiffness": dynamic,
         "stiffness_per_tension": slope,
+        "by_ratio": float(by_ratio),
     }
 
 

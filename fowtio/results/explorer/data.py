@@ -20,7 +20,7 @@ from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks import all_alerts
 from fowtio.results.explorer.variations import Variations, slider_labels
-from fowtio.results.inputs import origin
+from fowtio.results.inputs import origin, provenance_of
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import conditions_label
@@ -80,7 +80,10 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
         )
 
         solved = []
-        alerts = by_severity([*all_alerts(model, results), *known_alerts])
+        shorten = provenance_of(model).without_folders
+        alerts = by_severity(
+            a.with_texts(shorten) for a in (*all_alerts(model, results), *known_alerts)
+        )
         for result in results:
             case_alerts = concerning(alerts, [result.case.name])
             if errors := [str(alert) for alert in case_alerts if alert.severity == ERROR]:

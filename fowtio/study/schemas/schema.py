@@ -111,6 +111,8 @@ class TableSchema:
         Type of columns beyond these, whose names the user chooses.
     minimum : int
         Smallest number of rows.
+    names_inputs : bool
+        Whether its cells can be the names of the file's other inputs.
     """
 
     name: str
@@ -119,6 +121,7 @@ class TableSchema:
     columns: tuple[Value, ...]
     user_column_kind: Kind | None = None
     minimum: int = 0
+    names_inputs: bool = False
 
 
 def label(item: Value | TableSchema) -> str:
@@ -372,11 +375,11 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
         # A table begins with a line that gives its number of rows, or directly with its headings.
         rows = []
         if isinstance(item, TableSchema):
-            rows = list(_table_lines(contents.path, lines, line, items))
+            rows = list(_table_lines(contents.path, lines, line, items, item))
             written = (written or None, rows)
         elif table := _headed_table(schema, tokens(without_comment(text))):
             item = table
-            rows = list(_table_lines(contents.path, lines, line - 1, items))
+            rows = list(_table_lines(contents.path, lines, line - 1, items, item))
             written = (None, rows)
 
         if item is not None:
@@ -428,7 +431,9 @@ def unquoted(token: str) -> str:
     return token[1:-1].replace('""', '"') if re.fullmatch('".*"', token) else unquote(token)
 
 
-def _table_lines(path: Path, lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
+def _table_lines(
+    path: Path, lines: Sequence[str], start: int, names: Mapping, table: TableSchema
+) -> Iterator[_Line]:
     """Yield the line number and the cells of each line of a table, beginning with its headings.
 
     The table ends at a rule of dashes, at END, or at a line "value Name" with one of the `names`,
@@ -447,13 +452,15 @@ def _table_lines(path: Path, lines: Sequence[str], start: int, names: Mapping) -
         if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):
             return
         # A row can look like "value Name". It is taken as a row if it is as wide as the heading,
-        # unless a dash and words follow the name, or the name is that of a table.
+        # unless a dash follows the name or the name is that of a table.
         if named and (item := names.get(named[1].lower())):
             value_words, _ = named
             after_name = cells[len(value_words) + 1 :]
-            has_words = any(not (is_number(cell) or [cell] in _DASHES) for cell in after_name)
-            has_description = after_name[:1] in _DASHES and (has_words or len(cells) != width)
+            has_description = after_name[:1] in _DASHES
             could_be_row = len(cells) >= width > 0
+            if table.names_inputs and width:  # its rows have that look, and - for a blank cell
+                has_description &= any(cell[0].isalpha() for cell in after_name[1:])
+                could_be_row = not is_number(cells[0]) or len(cells) >= width
             could_be_headings = not width and cells[0].isidentifier()
             fits_table = could_be_row or could_be_headings
             if has_description or isinstance(item, TableSchema) or not fits_table:
@@ -574,7 +581,7 @@ def _has_width(
     first, *others = cells[width:] or ["#"]
     if first.startswith(("#", "%")) or ([first] in _DASHES and others):
         return True
-    advice = "put a name with blanks in quotation marks, and ! before a remark"
+    advice = "put a name with blanks or a list in quotation marks, and ! before a remark"
     if is_value(first) or first.lower() in contents.blank:
         contents.problem(table.key, f"{text}; {advice}", line)
         return False

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from dataclasses import replace
 from math import isfinite
 from pathlib import Path
@@ -52,6 +53,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
     cases = "; ".join(case.title for case in result.fitted_cases)
     lead = f"The coefficients were fitted to {cases}."
     advice = _advice(result)
+    command = "fowtio", "calibrate", result.study.path, *shlex.split(" ".join(result.arguments))
     return replace(
         validation,
         name="calibration",
@@ -62,7 +64,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
             verdicts=verdicts,
             tables=[coefficients, *validation.cover.tables],
         ),
-        provenance=replace(validation.provenance, command=()),  # it is not that of validate
+        provenance=replace(validation.provenance, command=command),
         alerts=[*result.alerts, *validation.alerts],
         summary=[
             lead,

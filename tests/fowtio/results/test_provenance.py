@@ -15,6 +15,8 @@ import pytest
 import fowtio
 from fowtio.errors import OutputError
 from fowtio.formats.file_log import logged_command
+from fowtio.formats.openfast.edit import set_values
+from fowtio.formats.openfast.input import read_input
 from fowtio.formats.text import read_bytes
 from fowtio.report.provenance import Provenance
 
@@ -102,6 +104,37 @@ def test_a_moved_folder_repeats_loads_with_its_table_and_options(study, tmp_path
     monkeypatch.chdir((tmp_path / "out").rename(tmp_path / "moved"))
     cli(*repeating_words("loads.xlsx"))
     assert sheet("results/loads.xlsx", "Design loads") == sheet("loads.xlsx", "Design loads")
+    assert fowtio.load("handover.fowt").deck.resolve().is_relative_to(Path.cwd() / "used_inputs")
+
+
+@pytest.mark.extended
+def test_notes_show_no_absolute_path_and_a_deck_without_blades_is_copied(study, tmp_path, cli):
+    deck = study.parents[1] / "the deck"
+    last = read_input(deck / "ElastoDyn_Tower.dat").number("TwFAM2Sh(6)")
+    edits = {
+        "ElastoDyn_Tower.dat": {"TwFAM2Sh(6)": f"{last + 0.001}"},  # this gives a note
+        "oc4.fst": {"AeroFile": '"unused"'},
+    }
+    for name, values in edits.items():
+        (deck / name).write_text(set_values((deck / name).read_text(), values))
+    out = tmp_path / "out"
+    done = cli("run", study, "--with-inputs", "--details", "-o", out)
+    assert "sums to" in " ".join(done.out.split())
+    texts = [(out / name).read_text() for name in ("report.html", "explorer.html")]
+    texts += [str(sheet(out / "results.xlsx", "Notes")), str(fowtio.load_results(out).data.attrs)]
+    assert not [text for text in texts if str(tmp_path) in text]
+    assert "../the deck/ElastoDyn_Tower.dat, line" in texts[-1]
+    assert digest(out / "used_inputs" / "the deck" / "oc4.fst") == digest(deck / "oc4.fst")
+
+
+@pytest.mark.extended
+def test_a_second_report_in_the_folder_keeps_the_study_of_the_first(study, tmp_path, cli):
+    first = study.read_bytes()
+    fowtio.write_results(fowtio.run_study(study), tmp_path / "out", figures=False)
+    study.write_bytes(first.replace(b"sea 3 9", b"sea 4 9"))
+    assert cli("modes", study, "-o", tmp_path / "out").code == 0
+    copies = sorted((tmp_path / "out" / "used_inputs").iterdir())
+    assert [path.read_bytes() for path in copies] == [first, study.read_bytes()]
 
 
 @pytest.mark.extended

@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -10,6 +11,7 @@ import pytest
 import fowtio
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.edit import set_values
+from fowtio.results.key_figures import governing_figures
 
 CALM, OPERATING = "Name Hs Tp\nsea 5 10", "Name WindSpeed Turbulence Hs Tp\nsea 14 B 3 9"
 
@@ -69,6 +71,9 @@ def test_the_command_compares_and_writes_variants_and_survives_one_that_sinks(st
     [
         ("a PtfmMas 1e7 -", "line 9.*did you mean PtfmMass"),
         ("a PtfmMass 1e7 2", "line 9.*either a Value or a Factor"),
+        ("a PtfmMass - 1,02", "line 9.*Factor.*decimal point"),
+        ("a PtfmMass - +2%", "line 9.*Factor is"),
+        ("a PtfmMass 1.02", "line 9.*3 values under 4 columns"),
         ("a PtfmMass - -", "line 9.*either a Value or a Factor"),
         ('a UnstrLen "830 840" -', "line 9.*2 values; expected one for all, or 3"),
         ("a options.drag_model - 2", "line 9.*no number or array"),
@@ -103,6 +108,43 @@ def test_the_heave_period_follows_the_root_of_the_mass(study):
     assert table.loc["PtfmMass", "Heave, period"] == pytest.approx(1.3473e7 / total / 2, rel=0.02)
     with pytest.raises(ModelError, match="did you mean NacMass"):
         fowtio.sensitivities(model, inputs=["NacMas"])
+    with pytest.raises(ModelError, match="is zero"):
+        fowtio.sensitivities(model, inputs=["AddBLin.2.2"])
+
+
+def test_a_negative_extreme_counts_by_its_magnitude(oc4_folder):
+    model = fowtio.build(oc4_folder / "input" / "oc4.fst")
+    (result,) = fowtio.analyse(model, settings=replace(model.settings, frequency_count=50))
+    blade = result.all_statistics.index("RootMyb1")
+    mean = np.where(np.arange(len(result.all_statistics.names)) == blade, -9e6, 0.0)
+    pulled = replace(result, all_statistics=replace(result.all_statistics, mean=mean))
+    figure = governing_figures([result, pulled])["Flapwise blade moment, maximum"]
+    assert figure.value == pytest.approx(-pulled.statistics["RootMyb1"].expected_minimum)
+
+
+def test_lines_with_a_damping_ratio_keep_it(study):
+    def lines(name, edits=None):
+        return fowtio.build(study(name, edits=edits).with_name("moordyn.fst"))
+
+    edited = lines("edited", {"MoorDyn.dat": (r"835\.35\d*", "850")})
+    variant = lines("original").with_value("UnstrLen", 850.0)
+    assert edited.mooring.dynamics.by_ratio.all()
+    np.testing.assert_allclose(variant.mooring.dynamics.damping, edited.mooring.dynamics.damping)
+
+
+@pytest.mark.extended
+def test_on_an_elastic_hull_the_platform_stands_at_the_tower_base(oc4_folder, tmp_path):
+    for name in ("oc4_elastic", oc4_folder.name):
+        shutil.copytree(
+            oc4_folder.parent / name, tmp_path / name, ignore=shutil.ignore_patterns("*.lin")
+        )
+    path = tmp_path / "oc4_elastic" / "oc4_elastic.fowt"
+    model = fowtio.build(path)
+    file = model.source.deck.elastodyn.path
+    file.write_text(set_values(file.read_text(), {"PtfmPIner": "1e9", "PtfmMass": "1e5"}))
+    variant = model.with_value("PtfmPIner", 1e9).with_value("PtfmMass", 1e5)
+    actual, expected = (m.modes().to_pandas() for m in (variant, fowtio.build(path)))
+    np.testing.assert_allclose(actual["frequency"], expected["frequency"], rtol=1e-5)
 
 
 @pytest.mark.extended
