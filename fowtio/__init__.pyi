@@ -41,7 +41,6 @@ from fowtio.results.report.campbell import campbell as campbell
 from fowtio.results.report.run import write_results as write_results
 from fowtio.results.saved import SavedResults as SavedResults
 from fowtio.results.saved import load_results as load_results
-from fowtio.results.sensitivities import sensitivities as sensitivities
 from fowtio.results.study_results import StudyModel as StudyModel
 from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import analyse as analyse

@@ -38,7 +38,7 @@ from fowtio.report.document import (
     Verbatim,
 )
 from fowtio.report.drawing import Picture
-from fowtio.report.provenance import Provenance
+from fowtio.report.provenance import Provenance, versions
 from fowtio.report.table import Table, columns, marked, typeset_numbers
 from fowtio.report.used_inputs import InputCopies
 from fowtio.resources import template_folder
@@ -292,7 +292,8 @@ def _logo(commission: Commission | None) -> str:
 
 def _provenance(provenance: Provenance) -> Section:
     """Return the appendix, which says what made the results."""
-    content: list[Block] = [provenance.change_table(), provenance.version_table()]
+    software = ", ".join(f"{name} {version}" for name, version in versions().items())
+    content: list[Block] = [provenance.change_table(), f"Computed with {software}."]
     if command := provenance.command_line():
         words = f"To repeat this analysis, in {provenance.place_of_command}:"
         content = [words, Verbatim(command), *content]

@@ -79,10 +79,12 @@ class Provenance:
     @cached_property
     def _folders(self) -> tuple[dict[str, str], re.Pattern[str]]:
         """What replaces each absolute folder of the inputs, and a pattern of these folders."""
-        paths = [path for path, _ in self.log.files] + [*self.log.paths, *self.log.named]
-        paths += [word for word in self.command if isinstance(word, Path)]
+        paths = [*(path for path, _ in self.log.files), *self.log.named, *self.command]
+        as_opened = {path.parent for path in paths if isinstance(path, Path)}
+        folders = as_opened | {Path(os.path.abspath(folder)) for folder in as_opened}
+        folders |= {above for folder in folders for above in folder.parents}
         relative = {}
-        for folder in {parent for path in paths for parent in path.parents if parent.name}:
+        for folder in (folder for folder in folders if folder.name and folder.is_absolute()):
             name = self.name_of(folder / "_").removesuffix("_")
             for spelling in (f"{folder}{os.sep}", f"{folder.as_posix()}/"):
                 relative |= {written(spelling): written(name) for written in _NOTATIONS}
@@ -155,7 +157,7 @@ def versions() -> dict[str, str]:
         "fowtio": __version__,
         "Python": platform.python_version(),
         **{name: metadata.version(name) for name in _LIBRARIES},
-        "System": f"{platform.system()} {platform.machine()}",
+        platform.system(): platform.machine(),
     }
 
 

@@ -14,6 +14,7 @@ from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import upper_tensions
 
 _NO_STIFFNESS = 1e-6  # rad/s
+_POWER = "Power, mean"
 _STATISTICS = {"largest": "maximum", "equivalent_range": "DEL", "std": "σ", "mean": "mean"}
 
 
@@ -70,10 +71,11 @@ def _responses(item: LoadCaseResult) -> Iterator[tuple[str, list[str], str]]:
 
 
 def governing_figures(results: Iterable[LoadCaseResult]) -> dict[str, KeyFigure]:
-    """Return the modes in the first load case, and the largest responses of all."""
+    """Return the modes in the first load case, and the worst responses of all."""
     first, *others = results
     figures = mode_figures(first) | response_figures(first)
     for item in others:
         for label, figure in response_figures(item).items():
-            figures[label] = max(figures.get(label, figure), figure, key=lambda f: f.value)
+            worst = min if label == _POWER else max
+            figures[label] = worst(figures.get(label, figure), figure, key=lambda f: f.value)
     return figures

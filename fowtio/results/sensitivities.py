@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import numpy as np
@@ -11,10 +11,10 @@ from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.parameters import parameters_of
-from fowtio.errors import FowtioError, ModelError, require_type
+from fowtio.errors import FowtioError, ModelError
 from fowtio.lazy import pd
-from fowtio.progress import Progress, entry_point, log, prefixed
-from fowtio.results.key_figures import KeyFigure, governing_figures, mode_figures, response_figures
+from fowtio.progress import log, prefixed
+from fowtio.results.key_figures import KeyFigure, mode_figures, response_figures
 from model.dynamics.settings import Settings
 
 STEPS = (1.0, 0.1, 0.01)  # % of an input
@@ -50,61 +50,10 @@ class Sensitivities:
     steps: Mapping[str, float]
 
     def to_pandas(self) -> pd.DataFrame:
-        """Return the table of `sensitivities`."""
+        """Return the table of `StudyModel.sensitivities`."""
         frame = pd.DataFrame.from_dict(dict(self.slopes), "index", columns=list(self.figures))
         frame.attrs["figures"] = {label: figure._asdict() for label, figure in self.figures.items()}
         return frame.assign(step=pd.Series(self.steps)).rename_axis("input")
-
-
-@entry_point
-def sensitivities(
-    model: Model,
-    cases: Iterable[LoadCase] | None = None,
-    settings: Settings | None = None,
-    *,
-    inputs: Sequence[str] | None = None,
-    progress: Progress | None = None,
-) -> pd.DataFrame:
-    """Rank inputs by their effect on the key figures, as `fowtio run --sensitivities` does.
-
-    Each input is raised by 1 %, or by less if that changes a figure by more than 10 %. A figure is
-    taken in the load case that governs it, and a natural period in the first. The results are
-    linear, without nonlinear records.
-
-    Parameters
-    ----------
-    model, cases, settings, progress
-        As in `analyse`.
-    inputs : sequence of str, optional
-        Names that `Model.scaled` takes; by default the main ones that the model has.
-
-    Returns
-    -------
-    pandas.DataFrame
-        The change of each figure in per cent, for one per cent of the input of the row. The input
-        with the largest effect comes first. The column `step` has the per cent by which it was
-        raised, and `attrs["figures"]` the value, unit and load case of each figure.
-
-    Raises
-    ------
-    ModelError
-        An input is unknown or zero, or a load case of the unchanged model has no result.
-
-    Examples
-    --------
-    >>> model = fowtio.build("my_study/oc4.fowt")
-    >>> fowtio.sensitivities(model, inputs=["PtfmMass", "UnstrLen"])
-    """
-    require_type("model", model, Model, "the Model that fowtio.build(study) returns")
-    if isinstance(inputs, str):
-        raise TypeError(f"inputs is a text, expected a list such as [{inputs!r}]")
-    if cases is None:
-        cases = model.source.load_cases if model.source else ()
-    if not (cases := tuple(cases)):
-        raise ModelError("there are no load cases to analyse; pass a list of fowtio.LoadCase")
-    settings = (settings or model.settings).linear
-    figures = governing_figures(analyse(model, cases, settings))
-    return ranked_inputs(model, cases, settings, figures, inputs).to_pandas()
 
 
 def ranked_inputs(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from numbers import Real
 from pathlib import Path
@@ -33,6 +33,7 @@ from fowtio.results.checks import (
     table_alerts,
 )
 from fowtio.results.dataset import response_rows, study_dataset
+from fowtio.results.key_figures import governing_figures
 from fowtio.results.labelled import Labelled, NaturalModes, Plots, plots_of
 from fowtio.results.omitted_physics import (
     OmittedPhysics,
@@ -40,6 +41,7 @@ from fowtio.results.omitted_physics import (
     omitted_physics_alerts,
     omitted_physics_table,
 )
+from fowtio.results.sensitivities import ranked_inputs
 from fowtio.results.stored import StoredResult
 from fowtio.scratch import ArrayStore
 from fowtio.study.building.model import build as read_model
@@ -318,6 +320,51 @@ class StudyModel(Model):
     def parameters(self) -> pd.DataFrame:
         """The `value`, SI `unit` and `meaning` of the names that `with_value` and `scaled` take."""
         return pd.DataFrame(map(vars, parameters_of(self))).set_index("name")
+
+    @entry_point
+    def sensitivities(
+        self,
+        cases: Iterable[LoadCase] | None = None,
+        settings: Settings | None = None,
+        *,
+        inputs: Sequence[str] | None = None,
+        progress: Progress | None = None,
+    ) -> pd.DataFrame:
+        """Rank inputs by their effect on the key figures, as `run --sensitivities` does.
+
+        Each input is raised by 1 %, or by less if that changes a figure by more than 10 %. A figure
+        is taken in the load case that governs it, and a natural period in the first. The results
+        are linear, without nonlinear records.
+
+        Parameters
+        ----------
+        cases, settings, progress
+            As in `fowtio.analyse`.
+        inputs : sequence of str, optional
+            Names that `scaled` takes; by default the main ones that the model has.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The change of each figure in per cent, for one per cent of the input of the row. The
+            input with the largest effect comes first. The column `step` has the per cent by which
+            it was raised, and `attrs["figures"]` the value, unit and load case of each figure.
+
+        Raises
+        ------
+        ModelError
+            An input is unknown or zero, or a load case of the unchanged model has no result.
+
+        Examples
+        --------
+        >>> model = fowtio.build("my_study/oc4.fowt")
+        >>> model.sensitivities(inputs=["PtfmMass", "UnstrLen"])
+        """
+        if isinstance(inputs, str):
+            raise TypeError(f"inputs is a text, expected a list such as [{inputs!r}]")
+        results = analyse(self, cases, (settings or self.settings).linear)
+        figures = governing_figures(results)
+        return ranked_inputs(self, results.cases, results.settings, figures, inputs).to_pandas()
 
     def modes(self, wind_speed: float = 0.0) -> NaturalModes:
         """Return the natural modes in operation at a wind speed [m/s], or parked in calm air.

@@ -80,6 +80,7 @@ OF_COMMANDS = {
     "moorings": (["run validation/scorecard/semitaut_5mw/main.fst"], "system.png"),
     "tower": (["modes my_study/input/oc4.fst --tower"], "tower_modes.png"),
     "power_production": (["run my_study/oc4_operating.fowt"], "spectra_op12.png"),
+    "variants": (["run my_study/oc4_operating.fowt --sensitivities"], "sensitivities.png"),
     "linearise": (
         ["modes validation/scorecard/semi_15mw/main.fst --wind-speeds 0,4:24:2"],
         "campbell.png",

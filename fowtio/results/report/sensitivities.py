@@ -13,6 +13,7 @@ from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, number, table_of
 from fowtio.results.sensitivities import Sensitivities
 
+_LEADING = 8  # inputs in the terminal
 _BARS = 5  # of each key figure
 _ROW_HEIGHT = 26.0  # px, of a name with its bar
 _MEANING = "change of a figure in per cent, for one per cent more of an input"
@@ -32,7 +33,7 @@ def with_sensitivities(document: Document, found: Sensitivities) -> Document:
     }
     return replace(
         document,
-        summary=[*document.summary, ranking],
+        summary=[*document.summary, replace(ranking, rows=ranking.rows[:_LEADING], whole=True)],
         details=[*document.details, slopes],
         sections=[section, *document.sections],
         sheets=[*document.sheets, ("Sensitivities", [ranking, slopes])],

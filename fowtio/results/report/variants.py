@@ -32,8 +32,8 @@ def with_variants(document: Document, results: StudyResults) -> Document:
         "Key figures of the variants",
         governing_figures(results),
         {name: _governing(complete.get(name), results) for name in variants},
-        "Natural periods are those of the first load case, and the other figures the largest of"
-        f" all load cases. {_corrections(results, solved)}".strip(),
+        "Natural periods are those of the first load case. The power is the lowest of all load"
+        f" cases, and the other figures are the largest. {_corrections(results, solved)}".strip(),
     )
     by_case = [
         _comparison(

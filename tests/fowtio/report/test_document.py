@@ -173,7 +173,7 @@ def test_figures_are_drawn_only_when_they_are_written(tmp_path):
     assert not write_document(DOCUMENT, None).files
     written = write_document(DOCUMENT, tmp_path, figures=False)
     assert plain(written)["files"] == [str(tmp_path / f"report.{s}") for s in ("html", "xlsx")]
-    assert openpyxl.load_workbook(written.files[1]).sheetnames == ["Periods"]
+    assert openpyxl.load_workbook(written.files[1]).sheetnames == ["Periods", "Provenance"]
     with pytest.raises(RuntimeError, match="drawn"):
         write_document(DOCUMENT, tmp_path)
 

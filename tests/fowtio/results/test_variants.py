@@ -101,15 +101,15 @@ def test_every_listed_parameter_can_be_changed(oc4_folder, cli):
 def test_the_heave_period_follows_the_root_of_the_mass(study):
     """T = 2 π √((m + a) / c), so one per cent of a part of the mass adds half of its share."""
     model = fowtio.build(study("original"))
-    table = fowtio.sensitivities(model, inputs=["NacMass", "PtfmMass"])
+    table = model.sensitivities(inputs=["NacMass", "PtfmMass"])
     assert list(table.index) == ["PtfmMass", "NacMass"]
     period = table.attrs["figures"]["Heave, period"]["value"]
     total = model.hydro.hydrostatic_stiffness[2, 2] * (period / (2 * np.pi)) ** 2
     assert table.loc["PtfmMass", "Heave, period"] == pytest.approx(1.3473e7 / total / 2, rel=0.02)
     with pytest.raises(ModelError, match="did you mean NacMass"):
-        fowtio.sensitivities(model, inputs=["NacMas"])
+        model.sensitivities(inputs=["NacMas"])
     with pytest.raises(ModelError, match="is zero"):
-        fowtio.sensitivities(model, inputs=["AddBLin.2.2"])
+        model.sensitivities(inputs=["AddBLin.2.2"])
 
 
 def test_a_negative_extreme_counts_by_its_magnitude(oc4_folder):
@@ -157,7 +157,7 @@ def test_five_sensitivities_are_those_of_edited_decks(study):
         "UnstrLen": {"MAP.dat": (r"835\.35\d*", f"{1.001 * 835.35}")},
     }
     model = fowtio.build(study("original", cases=OPERATING))
-    table = fowtio.sensitivities(model, inputs=list(edits))
+    table = model.sensitivities(inputs=list(edits))
     assert table["step"].to_dict() == dict.fromkeys(edits, 1.0) | {"UnstrLen": 0.1}
 
     def figures(result):
@@ -177,7 +177,7 @@ def test_the_command_gives_the_table_of_python(study, cli, tmp_path):
     path = study("original")
     done = cli("run", path, "--sensitivities", "--json", "-o", tmp_path / "out")
     inputs = json.loads(done.out)["sensitivities"]["inputs"]
-    table = fowtio.sensitivities(fowtio.build(path))
+    table = fowtio.build(path).sensitivities()
     assert list(inputs) == list(table.index)
     for name, item in inputs.items():
         assert item["slopes"] | {"step": item["step"]} == pytest.approx(table.loc[name].to_dict())
