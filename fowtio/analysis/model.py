@@ -466,7 +466,7 @@ class Model:
         part, _, rest = path.partition(".")
         whole, old = getattr(self, part), self._as_in_files(part)
         new = changed(old, rest, change)
-        parts = {}
+        parts: dict[str, Any] = {}
         if part == "platform" and self.hull is not None:
             parts["hull"] = with_base_mass(self.hull, old, new)
         if part == "mooring":

@@ -194,6 +194,16 @@ def test_the_barges_storm_has_the_loads_of_openfast():
 
 
 @pytest.mark.slow
+def test_the_tension_leg_storm_has_the_set_down_of_openfast():
+    """Yaw and offset pull the hull down. The linear σ of heave is 38 % too low."""
+    model, case = scorecard_case("tlp_5mw", "storm")
+    openfast, _ = hours_of_openfast(model.source.study, case)
+    statistics = fowtio.analyse(model, [case])[0].statistics
+    for name in ("PtfmHeave", "TwrBsMyt", "T[1]"):
+        assert statistics[name].std == pytest.approx(openfast.loc[name, "std"], rel=0.1), name
+
+
+@pytest.mark.slow
 def test_large_rotations_reverse_the_flapwise_moment_of_the_barges_blade():
     """Three hours of simulate give 17.2 MN m below the mean, and OpenFAST 18.6, each ± 12 %."""
     model, case = scorecard_case("barge_5mw", "high")

@@ -27,6 +27,9 @@ HOLDS, FAILS, MISSING = "holds", "fails", "missing"
 STUDY = "study.fowt"
 WITHOUT_DECK = "files*.fowt"  # beside a STUDY, whose floater and references they share
 _CODES = ("alerts", "warnings")  # columns of text, which may be empty
+# The records of this floater's storm take minutes and hundreds of iterations, which amplify the
+# rounding of each processor. A slow test compares its corrected result with OpenFAST instead.
+_LINEAR_ONLY = ("tlp_5mw",)
 _RESOLUTION = 1e-5  # of |mean| + 1 in SI units; a smaller σ is rounding in single precision
 _NOISE = 0.2  # per cent of a statistic; allows for rounding in iterations on other processors
 
@@ -74,6 +77,8 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
     simulated = load(study.path.with_name(STUDY)) if study.path.match(WITHOUT_DECK) else study
     references = [read_reference(simulated, case) for case in study.cases]
     settings = replace(study.settings, wind_grid=POINTS)  # third-party studies do not state it
+    if name in _LINEAR_ONLY:
+        settings = settings.linear
     try:
         results = run_study(replace(study, settings=settings))
         solved = {item.case.name: item for item in results.case_results}
