@@ -83,7 +83,7 @@ class Provenance:
         as_opened = {path.parent for path in paths if isinstance(path, Path)}
         folders = as_opened | {Path(os.path.abspath(folder)) for folder in as_opened}
         folders |= {above for folder in folders for above in folder.parents}
-        relative = {}
+        relative: dict[str, str] = {}
         for folder in (folder for folder in folders if folder.name and folder.is_absolute()):
             name = self.name_of(folder / "_").removesuffix("_")
             for spelling in (f"{folder}{os.sep}", f"{folder.as_posix()}/"):

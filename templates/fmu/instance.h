@@ -248,8 +248,6 @@ static int fw_set_input(fw_model *m, int k, double value)
 {
     const int role = m->d.variables.input_role[k];
     int *outside = role == INPUT_WAVE || role == INPUT_ELEVATION || role == INPUT_WIND ? m->v->outside + role : NULL;
-    /* Importers give 0 to an unconnected input. It means calm air only after another wind has come from outside. */
-    if (role == INPUT_WIND && value == 0.0 && !*outside) value = m->d.variables.input_start[k];
     m->input[k] = value;
     m->given[k] = 1.0;
     if (!outside || *outside || value == m->d.variables.input_start[k]) return 0;

@@ -65,7 +65,7 @@ _INPUTS = {
         "Generator.PowerCommand",
         "electrical power: its upper limit in mode 2, and its forced value in mode 3",
     ),
-    "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height; always 0: unconnected"),
+    "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height"),
     "wind_lateral": (
         "Wind.LateralSpeed",
         "lateral wind speed of the whole rotor and the tower, deviation from the mean",

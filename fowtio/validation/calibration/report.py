@@ -53,7 +53,8 @@ def calibration_document(result: Calibration, path: Path) -> Document:
     cases = "; ".join(case.title for case in result.fitted_cases)
     lead = f"The coefficients were fitted to {cases}."
     advice = _advice(result)
-    command = "fowtio", "calibrate", result.study.path, *shlex.split(" ".join(result.arguments))
+    command: list[str | Path] = ["fowtio", "calibrate", result.study.path]
+    command += shlex.split(" ".join(result.arguments))
     return replace(
         validation,
         name="calibration",

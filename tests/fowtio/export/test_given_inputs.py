@@ -47,12 +47,12 @@ def in_waves(tmp_path_factory):
     return write_fmu(description, tmp_path_factory.mktemp("inputs") / "waves.fmu")
 
 
-def test_an_unconnected_wind_is_that_of_the_load_case(turbulent):
+def test_a_wind_of_zero_is_calm_from_the_start(turbulent):
     with Runner(turbulent) as runner:
         untouched = runner.run(100, 0.1, {}, ["Wind.HubSpeed"])
         zeros = runner.run(100, 0.1, dict.fromkeys(runner.names("input"), 0.0), ["Wind.HubSpeed"])
     assert untouched.std() > 0.1
-    assert np.array_equal(zeros, untouched)
+    assert not zeros.any()
 
 
 def test_a_connected_wind_can_fall_to_zero(turbulent):
