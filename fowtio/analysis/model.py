@@ -147,7 +147,7 @@ class ModelOptions:
                 raise ModelError(f"{name} is {value!r}, expected one of {', '.join(choices)}")
 
 
-class Provenance(StudyProvenance, Protocol):
+class ModelProvenance(StudyProvenance, Protocol):
     """What the analysis knows of the files of a model. The readers' `Source` has all of it."""
 
     @property
@@ -272,7 +272,7 @@ class Model:
         Additional forces written by the user.
     designed_hull : Hull or None
         If given, its ballast makes up for another `tower_tube`, so that draft and trim remain.
-    source : Provenance or None
+    source : ModelProvenance or None
         None for a model that was written in Python.
 
     Raises
@@ -322,7 +322,7 @@ class Model:
     options: ModelOptions = field(default_factory=ModelOptions)
     forces: tuple[Force, ...] = ()
     designed_hull: Hull | None = None
-    source: Provenance | None = None
+    source: ModelProvenance | None = None
 
     def __repr__(self) -> str:
         title = f" {self.source.study.title!r}" if self.source else ""

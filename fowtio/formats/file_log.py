@@ -15,7 +15,7 @@ STUDY_SUFFIX = ".fowt"
 
 
 @dataclass(frozen=True)
-class InputFile:
+class LoggedFile:
     """A file as it was read.
 
     Attributes
@@ -52,7 +52,7 @@ class FileLog:
         A file that was written after this time [ns] is a result, and is not entered.
     """
 
-    files: dict[tuple[Path, str], InputFile] = field(default_factory=dict)
+    files: dict[tuple[Path, str], LoggedFile] = field(default_factory=dict)
     parsed: dict[Path, None] = field(default_factory=dict)
     named: set[Path] = field(default_factory=set)
     doubtful: set[Path] = field(default_factory=set)
@@ -93,6 +93,16 @@ def logged_files() -> Iterator[FileLog]:
 
 
 @contextmanager
+def unlogged() -> Iterator[None]:
+    """Keep the files of a block out of all logs, if no result depends on what they hold."""
+    token = _LOGS.set(())
+    try:
+        yield
+    finally:
+        _LOGS.reset(token)
+
+
+@contextmanager
 def logged_command(words: Sequence[str | Path] = ()) -> Iterator[None]:
     """Make a block the `current_command`; its `words` are empty for a function of Python."""
     with logged_files() as log:
@@ -113,7 +123,7 @@ def note_parsed(path: Path, content: bytes) -> None:
     """Enter a file in the logs, with the bytes that a reader got."""
     if logs := [log for log in _LOGS.get() if log.takes(path)]:
         kept = content if path.suffix.lower() == STUDY_SUFFIX else None
-        file = InputFile(path.absolute(), len(content), hashlib.sha256(content).hexdigest(), kept)
+        file = LoggedFile(path.absolute(), len(content), hashlib.sha256(content).hexdigest(), kept)
         for log in logs:
             log.files[file.path, file.sha256] = file
             log.parsed[file.path] = None
@@ -124,7 +134,7 @@ def note_opened(path: Path) -> None:
     path = path.absolute()
     lacking = (log for log in _LOGS.get() if all(path != known for known, _ in log.files))
     if logs := [log for log in lacking if log.takes(path)]:
-        file = InputFile(path, path.stat().st_size, sha256(path))
+        file = LoggedFile(path, path.stat().st_size, sha256(path))
         for log in logs:
             log.files[path, file.sha256] = file
 

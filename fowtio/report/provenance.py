@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from fowtio import __version__
-from fowtio.formats.file_log import FileLog, InputFile, current_command
+from fowtio.formats.file_log import FileLog, LoggedFile, current_command
 from fowtio.report.table import Column, Table, columns
 from model.reuse import cached_property
 
@@ -54,9 +54,9 @@ class Provenance:
         )
 
     @property
-    def files(self) -> list[InputFile]:
+    def files(self) -> list[LoggedFile]:
         """The input files; each occurs once, unless it changed while it was in use."""
-        distinct: dict[tuple[str, str], InputFile] = {}
+        distinct: dict[tuple[str, str], LoggedFile] = {}
         for file in self.log.files.values():
             distinct.setdefault((os.path.abspath(file.path), file.sha256), file)
         return list(distinct.values())

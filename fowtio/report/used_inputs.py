@@ -10,7 +10,7 @@ from itertools import takewhile
 from pathlib import Path
 
 from fowtio.atomic import path_inside, write_file
-from fowtio.formats.file_log import InputFile
+from fowtio.formats.file_log import LoggedFile
 from fowtio.formats.openfast.native import LIBRARY_SUFFIXES
 from fowtio.progress import log
 from fowtio.report.provenance import Provenance
@@ -60,7 +60,7 @@ class InputCopies:
         return problems
 
     @cached_property
-    def _files(self) -> list[InputFile]:
+    def _files(self) -> list[LoggedFile]:
         """The files that were read, except for a bundled site that the command takes by name."""
         words, sites = self.provenance.command, case_folder("sites")
         files = self.provenance.files
@@ -94,13 +94,13 @@ class InputCopies:
                 folder.full_match(path.parent) or folder == path.parent for folder in folders
             ):
                 return match[0]
-            to_copy = os.path.relpath(self.place(path), self.place(file).parent)
-            return os.fsencode(Path(to_copy).as_posix())
+            to_copy = self.place(path).relative_to(self.place(file).parent, walk_up=True)
+            return os.fsencode(to_copy.as_posix())
 
         return content if b"\0" in content else _ABSOLUTE_PATH.sub(relative, content)
 
 
-def _as_read(file: InputFile) -> bytes | None:
+def _as_read(file: LoggedFile) -> bytes | None:
     """Return the bytes that were read; None if the file no longer has them."""
     if file.content is not None:
         return file.content

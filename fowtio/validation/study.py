@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from math import inf
@@ -22,6 +23,8 @@ from fowtio.alerts import (
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
+from fowtio.formats.file_log import note_opened
+from fowtio.formats.series.record import series_files
 from fowtio.parallel import workers
 from fowtio.progress import RESULT, log
 from fowtio.results.checks import operating_point_alerts
@@ -202,6 +205,17 @@ def validate_records(
     return explained(validation, jobs) if causes else validation
 
 
+def note_records(study: Study) -> None:
+    """Enter the records of a study in the logs of files, which worker processes cannot do."""
+    files = [Path(decay.file) for decay in study.decays]
+    for reference in study.references:
+        files += [*reference.files, *reference.wind_fields]
+    for file in (file for file in files if file.is_file()):
+        with suppress(FormatError):  # its comparison reports a faulty record
+            for part in series_files(file):
+                note_opened(part)
+
+
 def validate_study(
     study: Study,
     *,
@@ -227,6 +241,7 @@ def validate_study(
         )
         raise CaseError([Problem(text, study.path)])
 
+    note_records(study)
     operating_points, errors = _assembled(study, changed)
     # Only errors of the whole model stop the validation; those of a load case leave it out.
     require_plausible(

@@ -235,7 +235,7 @@ def test_run_with_figures(cli, trial):
     assert not re.search(r'(src|href)="(?!#|data:|results\.|explorer\.)', text)  # self-contained
     assert '<figure id="system"' in text
     written = {path.name for path in report.parent.iterdir()}
-    assert written == {"report.html", "explorer.html", "results.nc", "results.xlsx"}
+    assert written == {"report.html", "explorer.html", "results.nc", "results.xlsx", "used_inputs"}
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252"])

@@ -133,7 +133,7 @@ def test_the_report_has_the_alerts_of_a_model_and_the_options(folder, oc4, oc4_l
     assert cli("compare", *files, "--case", "storm", "-o", folder / "out").code == 0
     page = (folder / "out" / "comparison.html").read_text(encoding="utf-8")
     assert "<h3>teeter</h3><ul><li>warning: Not modelled: TeetMod.</li>" in page
-    assert "fowtio compare old.nc teeter.nc --case=storm<" in page
+    assert "fowtio compare old.nc teeter.nc -o results --case storm<" in page
 
 
 def test_a_deck_takes_the_conditions_of_a_record(oc4_folder):

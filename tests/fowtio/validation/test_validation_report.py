@@ -13,6 +13,7 @@ from PIL import Image
 
 import fowtio
 from fowtio.errors import CaseError
+from fowtio.formats.file_log import logged_command
 from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.study.references import matches
@@ -22,7 +23,7 @@ from fowtio.validation.coverage import not_covered
 from fowtio.validation.decay import compare_decay
 from fowtio.validation.figures import _rao_result
 from fowtio.validation.report import _spectra_files, validation_document
-from fowtio.validation.study import StudyValidation
+from fowtio.validation.study import StudyValidation, note_records
 
 pytestmark = pytest.mark.extended
 
@@ -149,7 +150,9 @@ def written(oc4, oc4_validation, wind, steady, decays, tmp_path_factory):
     study = StudyValidation(
         operating_points=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
     )
-    return folder, write_document(validation_document(study), folder, images=True).files
+    with logged_command():
+        note_records(oc4.model.source.study)
+        return folder, write_document(validation_document(study), folder, images=True).files
 
 
 def test_report_is_one_page_with_everything(written):

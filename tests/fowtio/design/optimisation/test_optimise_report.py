@@ -108,7 +108,8 @@ def test_report_workbook_and_figures_appear(result, findings, tmp_path):
     for stem in stems:
         assert f'id="{stem}"' in text, f"{stem} is drawn but not in the report"
     book = load_workbook(next(f for f in files if f.suffix == ".xlsx"))
-    assert book.sheetnames == ["Optima", "Stage ultimate", "Stage pareto", "Stage fatigue", "Cost"]
+    stages = ["Stage ultimate", "Stage pareto", "Stage fatigue"]
+    assert book.sheetnames == ["Optima", *stages, "Cost", "Provenance"]
 
 
 def test_optima_table_holds_the_archive(result, findings):
