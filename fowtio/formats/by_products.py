@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from fowtio.errors import FormatError
+from fowtio.formats.file_log import note_opened, unlogged
 from fowtio.formats.format import head_lines, read_head
 
 _SUMMARY_NAME = re.compile(r"\.(sum|fsm|ech|echo)(\.ya?ml)?$", re.IGNORECASE)
@@ -31,10 +32,14 @@ def is_summary(path: Path) -> bool:
     if _SUMMARY_NAME.search(path.name):
         return True
     try:
-        heading = next(filter(str.strip, head_lines(read_head(path)[:1024])), "")
+        with unlogged():  # a study names large records that most commands do not read
+            heading = next(filter(str.strip, head_lines(read_head(path)[:1024])), "")
     except FormatError:  # the caller reports a file that cannot be opened, if it needs that file
         return False
-    return _SUMMARY_HEADING.match(heading) is not None
+    if _SUMMARY_HEADING.match(heading) is None:
+        return False
+    note_opened(path)  # its contents keep it out of a pattern
+    return True
 
 
 def is_by_product(path: Path) -> bool:

@@ -26,7 +26,9 @@ def setting_texts(*settings: Any) -> dict[str, str]:
     return {name: value_text(value) for name, value in values.items() if value is not None}
 
 
-def analysis_provenance(operating_points: OperatingPoints, command: str = "run") -> Provenance:
+def analysis_provenance(
+    operating_points: OperatingPoints, command: str = "run", folder: str = "results"
+) -> Provenance:
     """Return the provenance of load cases, with the command that repeats their analysis.
 
     There is no command if the model, the settings or the load cases were given in Python.
@@ -40,7 +42,7 @@ def analysis_provenance(operating_points: OperatingPoints, command: str = "run")
     if any(case not in in_file for case in operating_points.cases):
         return provenance
     study = source.log.paths[0]  # absolute, for the working folder may have changed
-    return replace(provenance, command=("fowtio", command, study, "-o", "results"))
+    return replace(provenance, command=("fowtio", command, study, "-o", folder))
 
 
 def origin(model: Model) -> dict[str, str]:

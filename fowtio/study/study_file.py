@@ -19,7 +19,7 @@ from fowtio.errors import CaseError, FormatError, ModelError, Problem, require_t
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.farm import FARM_SUFFIX
 from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
-from fowtio.formats.file_log import FileLog, logged_files, unlogged
+from fowtio.formats.file_log import FileLog, logged_files
 from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
@@ -747,8 +747,7 @@ def _read_study(path: Path) -> Study:
     farm = read_layout(contents)
     linearisations = _linearisations(contents)
     channels = contents.rows("channels", channel_name)
-    with unlogged():  # only a validation uses the records, which can be large
-        references, decays = read_references(contents, channels)
+    references, decays = read_references(contents, channels)
     cases = parse_load_cases(contents, contents["deck"])
     rotor = rotor_entry(contents, generic=bool(contents["generic_controller"]))
     geometry, members = read_geometry(contents), read_members(contents)

@@ -128,7 +128,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             tables=[_overview(study)],
             one_page=True,
         ),
-        provenance=analysis_provenance(study.operating_points, "validate"),
+        provenance=analysis_provenance(study.operating_points, "validate", "validation"),
         alerts=study.alerts,
         summary=[
             inferred.conditions_table(study.inferred),

@@ -674,6 +674,7 @@ class TestProvenance:
         assert sum(p.suffix == ".lin" for p in files) == sum(
             len(e.files) for e in oc4.model.source.study.linearisations
         )
+        assert not any(path.suffix == ".outb" for path in files)  # only validate reads the records
         assert "input/oc4.fst" in provenance.file_table().column("File")
 
     def test_templates(self):
