@@ -27,8 +27,8 @@ HOLDS, FAILS, MISSING = "holds", "fails", "missing"
 STUDY = "study.fowt"
 WITHOUT_DECK = "files*.fowt"  # beside a STUDY, whose floater and references they share
 _CODES = ("alerts", "warnings")  # columns of text, which may be empty
-# The records of this floater's storm take minutes and hundreds of iterations, which amplify the
-# rounding of each processor. A slow test compares its corrected result with OpenFAST instead.
+# The records of this floater's storm take minutes and hundreds of iterations, which may amplify
+# the rounding of a processor. A slow test compares its corrected result with OpenFAST instead.
 _LINEAR_ONLY = ("tlp_5mw",)
 _RESOLUTION = 1e-5  # of |mean| + 1 in SI units; a smaller σ is rounding in single precision
 _NOISE = 0.2  # per cent of a statistic; allows for rounding in iterations on other processors
