@@ -48,6 +48,9 @@ GROUPS = (
     "platform_force",
     "tower_force",
 )
+"""The groups of inputs that an FMU has by default."""
+EXTRA_GROUPS = ("motion", "individual_pitch", "line_failure")
+"""The groups that it has only on request."""
 
 
 @dataclass(frozen=True, kw_only=True)

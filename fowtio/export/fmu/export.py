@@ -19,7 +19,7 @@ from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
 from fowtio.export.fmu.archive import add_accuracy, write_fmu
 from fowtio.export.fmu.build_tables import longest_substep, nominal_wind
-from fowtio.export.fmu.description import GROUPS, Description, describe
+from fowtio.export.fmu.description import EXTRA_GROUPS, GROUPS, Description, describe
 from fowtio.export.fmu.linear_model import Linearised, linearise
 from fowtio.export.fmu.omissions import omission_alerts
 from fowtio.export.fmu.omitted_response import unreached_alerts
@@ -197,7 +197,7 @@ def export_fmu(
     >>> model = fowtio.build("my_study/input/oc4.fst")
     >>> exported = fowtio.export_fmu(model, "oc4.fmu", inputs=["sea"])
     """
-    _check_names("group of inputs", inputs or (), GROUPS)
+    _check_names("group of inputs", inputs or (), (*GROUPS, *EXTRA_GROUPS, "all"))
     _check_names("FMI version", versions, VERSIONS)
     _check_names("controller", [controller], CONTROLLERS)
     for name, version in product(target_platforms(platform), versions):

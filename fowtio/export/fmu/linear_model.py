@@ -21,7 +21,7 @@ from fowtio.export.fmu.build_tables import (
     load_columns,
     with_sea_headings,
 )
-from fowtio.export.fmu.description import GROUPS
+from fowtio.export.fmu.description import EXTRA_GROUPS, GROUPS
 from fowtio.export.fmu.omissions import has_drift_forces, has_waves
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.export.fmu.wind_speeds import cases_at_wind_speeds
@@ -67,7 +67,7 @@ class Linearised:
     case_index : int
         Index of the load case itself. Its wave loads have all headings of the FMU.
     groups : tuple of str
-        The groups of inputs that the FMU has, among `GROUPS`.
+        The groups of inputs that the FMU has, among `GROUPS` and `EXTRA_GROUPS`.
     columns : dict of str to int
         Index among the headings of the wave loads, by the name of each elevation input.
     lead_time : float or None
@@ -279,8 +279,10 @@ def _input_groups(
             raise ModelError(
                 f"the inputs {group!r} cannot be given: load case {case.name!r} {reasons[group]}"
             )
-    wanted = GROUPS if inputs is None else inputs
-    return tuple(group for group in GROUPS if group in wanted and group not in reasons)
+    wanted = set(("all",) if inputs is None else inputs)
+    if "all" in wanted or (wanted and wanted <= set(EXTRA_GROUPS)):
+        wanted.update(GROUPS)
+    return tuple(g for g in (*GROUPS, *EXTRA_GROUPS) if g in wanted and g not in reasons)
 
 
 def _solved(
