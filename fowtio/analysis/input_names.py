@@ -88,6 +88,17 @@ def exchanged(whole: RigidBody, old: RigidBody, new: RigidBody) -> RigidBody:
     return joined([whole, removed, new])
 
 
+def with_yaw_inertia_of(old: RigidBody, new: RigidBody) -> RigidBody:
+    """Return a changed nacelle that keeps NacYIner, its inertia about the yaw axis.
+
+    That grows only if the new mass alone has more.
+    """
+    of_old, of_new = (body.mass * np.sum(body.centre[:2] ** 2) for body in (old, new))
+    inertia = np.array(new.inertia)
+    inertia[2, 2] = max(inertia[2, 2] + of_old - of_new, 0.0)
+    return replace(new, inertia=inertia)
+
+
 def with_base_mass(hull: ElasticHull, old: RigidBody, new: RigidBody) -> ElasticHull:
     """Return an elastic hull that carries another of ElastoDyn's platforms at the tower base."""
     base = hull.frame.joints[list(hull.frame.base[:1])]

@@ -18,6 +18,7 @@ from fowtio.analysis.input_names import (
     input_path,
     with_base_mass,
     with_damping_ratios,
+    with_yaw_inertia_of,
 )
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
@@ -469,6 +470,8 @@ class Model:
         parts: dict[str, Any] = {}
         if part == "platform" and self.hull is not None:
             parts["hull"] = with_base_mass(self.hull, old, new)
+        if part == "nacelle":
+            new = with_yaw_inertia_of(old, new)
         if part == "mooring":
             new = with_damping_ratios(old, new)
         if isinstance(whole, RigidBody) and old is not whole:

@@ -122,6 +122,11 @@ class HydroDyn:
         return self.potential_flow or bool(self.members.floating)
 
     @property
+    def has_additional_loads(self) -> bool:
+        """Whether OpenFAST applies AddF0, AddCLin, AddBLin and AddBQuad of this file."""
+        return _applies_additional_loads(self.input, self.files)
+
+    @property
     def lacks_coefficients(self) -> bool:
         """Whether some of the WAMIT files that PotFile names do not exist."""
         return self.missing_file(".1") is not None
@@ -265,15 +270,19 @@ def additional_arrays(deck: InputFile, files: Sequence[PotentialFile]) -> dict[s
     }
 
 
+def _applies_additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> bool:
+    """Return False for a file without potential flow of OpenFAST 2.6 or later, which has NBody."""
+    return bool(files) or not deck.has("NBody")
+
+
 def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[str, Any]:
     """Return AddF0, AddCLin, AddBLin and AddBQuad as the fields of `HydroDyn`.
 
     The file gives them at the reference points of the bodies, in the platform's axes. The preload
-    and the linear matrices are moved to the origin. Since OpenFAST 2.6, all are zero without
-    potential flow.
+    and the linear matrices are moved to the origin.
     """
     arrays = additional_arrays(deck, files)
-    active = bool(files) or not deck.has("NBody")  # NBody came with OpenFAST 2.6
+    active = _applies_additional_loads(deck, files)
     points = [body.position for file in files for body in file.bodies] or [np.zeros(3)]
     # This matrix (6 × bodies, 6) gives the motions of the bodies from those of the platform.
     motion = body_motions([HydroBody(position=point) for point in points])

@@ -30,10 +30,10 @@ def test_a_change_equals_that_in_the_file(oc4_folder, tmp_path):
     deck = flat_copy(oc4_folder / "input/oc4.fst", tmp_path)
     hydrodyn = tmp_path / "HydroDyn.dat"
     hydrodyn.write_text(set_table(hydrodyn.read_text(), "NFillGroups", ["1 1 -5 1025"]))
-    elastodyn = change(tmp_path / "ElastoDyn.dat", YawBrMass=5e4, NacCMxn=0)
+    elastodyn = change(tmp_path / "ElastoDyn.dat", YawBrMass=5e4)
     model = fowtio.build(deck)
     assert model.platform.mass > 1.01 * model.value("PtfmMass")
-    for name in ("PtfmMass", "PtfmCMzt", "PtfmPIner", "NacMass", "NacCMzn", "HubMass"):
+    for name in ("PtfmMass", "PtfmCMzt", "PtfmPIner", "NacMass", "NacCMxn", "NacCMzn", "HubMass"):
         model = model.scaled(name, 0.9)
         change(elastodyn, **{name: 0.9 * read_input(elastodyn).number(name)})
     assert model.rigid_mass == pytest.approx(fowtio.build(deck).rigid_mass, rel=1e-9, abs=1e-3)

@@ -12,6 +12,7 @@ import fowtio
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.results.key_figures import governing_figures
+from fowtio.study.building.variants import variant_models
 
 CALM, OPERATING = "Name Hs Tp\nsea 5 10", "Name WindSpeed Turbulence Hs Tp\nsea 14 B 3 9"
 
@@ -84,6 +85,14 @@ def test_the_command_compares_and_writes_variants_and_survives_one_that_sinks(st
 def test_a_wrong_row_is_named_before_anything_is_solved(study, row, message):
     with pytest.raises(CaseError, match=message):
         fowtio.build(study("variants", row))
+
+
+def test_damping_that_the_deck_would_ignore_needs_the_entry_of_the_study(study):
+    path = study("members", "a AddBLin.2.2 2e6 -", edits={"HydroDyn.dat": {"PotMod": "0"}})
+    with pytest.raises(CaseError, match=r"line 9.*ignores AddBLin.*PotMod"):
+        fowtio.build(path)
+    path.write_text(path.read_text().replace("Deck\n", 'Deck\n"0 0 0 0 0 0" AddBLin\n'))
+    assert variant_models(fowtio.build(path))["a"].value("AddBLin.2.2") == 2e6
 
 
 @pytest.mark.extended

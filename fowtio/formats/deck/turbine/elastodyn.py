@@ -51,7 +51,7 @@ class ElastoDyn:
     locked_offset : (6,) array
         Initial values of the platform motions that are switched off, otherwise zero [m, rad].
     nacelle_alone : RigidBody
-        NacMass as a point mass, without the yaw bearing.
+        The nacelle without the yaw bearing.
     own_structure : TurbineStructure
         That of the files alone, where `structure` has dampers, ballast or a substructure besides.
     rotor_speed : float
@@ -170,11 +170,7 @@ def read_elastodyn(
         ),
         locked_offset=np.append(initial[:3], np.radians(initial[3:])),
         own_structure=structure,
-        nacelle_alone=RigidBody(
-            mass=deck.number("NacMass"),
-            centre=deck.vector("NacCMxn", "NacCMyn", "NacCMzn"),
-            inertia=np.zeros((3, 3)),
-        ),
+        nacelle_alone=_nacelle_alone(deck),
         rotor_speed=deck.number("RotSpeed") * np.pi / 30,
         blade_pitch=np.radians(deck.number("BlPitch(1)")),
         locked_azimuth=locked_azimuth(deck),
@@ -258,26 +254,28 @@ def _positive(table: InputTable, name: str) -> np.ndarray:
     return values
 
 
-def _nacelle(deck: InputFile) -> RigidBody:
-    """Return nacelle and yaw bearing on the tower top as one body.
-
-    The file's yaw inertia is about the yaw axis.
-    """
-    mass, bearing_mass = deck.number("NacMass"), deck.number("YawBrMass")
+def _nacelle_alone(deck: InputFile) -> RigidBody:
+    """Return the nacelle without the yaw bearing. The file's yaw inertia is about the yaw axis."""
+    mass = deck.number("NacMass")
     centre = deck.vector("NacCMxn", "NacCMyn", "NacCMzn")
     offset_inertia = mass * (centre[0] ** 2 + centre[1] ** 2)
     yaw_inertia = deck.number("NacYIner") - offset_inertia
     if yaw_inertia < -_SINGLE_PRECISION * offset_inertia:
         expected = f"at least {offset_inertia:.9g} (mass times offset squared)"
         raise deck.error("NacYIner", expected)
-    yaw_inertia = max(yaw_inertia, 0.0)
+    return RigidBody(mass=mass, centre=centre, inertia=np.diag([0, 0, max(yaw_inertia, 0.0)]))
 
+
+def _nacelle(deck: InputFile) -> RigidBody:
+    """Return nacelle and yaw bearing on the tower top as one body."""
+    alone, bearing_mass = _nacelle_alone(deck), deck.number("YawBrMass")
+    mass, centre = alone.mass, alone.centre
     # The parallel-axis theorem joins the nacelle and the bearing, a point mass at the tower top.
     total = mass + bearing_mass
     centroid = mass * centre / total if total > 0 else centre
     arm = centre - centroid
     second_moments = mass * np.outer(arm, arm) + bearing_mass * np.outer(centroid, centroid)
-    inertia = np.diag([0, 0, yaw_inertia]) + np.trace(second_moments) * np.eye(3) - second_moments
+    inertia = alone.inertia + np.trace(second_moments) * np.eye(3) - second_moments
     return RigidBody(mass=total, centre=centroid, inertia=inertia)
 
 
