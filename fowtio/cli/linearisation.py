@@ -149,6 +149,9 @@ def statespace(
         list[float] | None, option("of a wave input [deg]; repeatable; default: of the seas")
     ] = None,
     waves: Annotated[bool, option("wave elevation inputs")] = True,
+    inputs: Annotated[
+        str | None, option("further inputs; individual_pitch: cyclic pitch, tilt and yaw moments")
+    ] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
 ) -> Document:
@@ -168,7 +171,10 @@ def statespace(
     headings: list[float] | None = []
     if waves:
         headings = [radians(angle) for angle in heading] if heading else None
-    model = state_space(study, case, loop=loop, steady_wind=steady_wind, headings=headings)
+    groups = (inputs or "").replace(",", " ").split()
+    model = state_space(
+        study, case, loop=loop, steady_wind=steady_wind, headings=headings, inputs=groups
+    )
     return write_document(
         state_space_document(model, study), folder, figures=figures, images=images
     )

@@ -126,6 +126,20 @@ class LinearOutputs:
             **{key: getattr(self, key).take(index, axis) for key, axis in _CHANNEL_AXIS.items()},
         )
 
+    def combined(self, names: Sequence[str], weights: np.ndarray) -> LinearOutputs:
+        """Return sums with the weights (names, channels) of channels that have one unit."""
+        sums: dict[str, Any] = {
+            key: np.moveaxis(np.tensordot(weights, getattr(self, key), (1, axis)), 0, axis)
+            for key, axis in _CHANNEL_AXIS.items()
+        }
+        return replace(
+            self,
+            names=tuple(names),
+            units=self.units[:1] * len(names),
+            turbine_weights=weights @ self.turbine_weights,
+            **sums,
+        )
+
     def force_channels(self, response: Response) -> list[ForceChannels]:
         """Return the terms of channels that depend on the linearisation of a response."""
         return [*response.force_channels, *(terms(response) for terms in self.in_response)]

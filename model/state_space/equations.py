@@ -9,7 +9,7 @@ Theory: docs/theory/fmu_model.md#frequency-dependent-forces
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 import scipy
@@ -57,8 +57,15 @@ class LinearEquations:
     remainder : Transfer or None
         Loads (frequencies, loads, dofs) per unit of the `drive`, such as those of dynamic mooring
         lines and of unsteady aerodynamics.
+    winds : dict of str to str
+        Names and units of the inputs that change the flow at the blades: the `WINDS`, which a
+        cyclic blade pitch may follow.
+    steady_wind_loads : (loads, winds) array
+        Loads per unit of these, with constant rotor signals.
+    effective_wind : (winds,) array
+        The wind speed that the rotor senses per unit of each.
     wind_lag : Transfer or None
-        What unsteady aerodynamics adds to the loads (frequencies, loads, 4) per unit of `WINDS`.
+        What unsteady aerodynamics adds to the loads (frequencies, loads, winds).
     rotor : Transfer or None
         Rotor signals (frequencies, 5, 4 or 6) per `SENSED` and controls. None holds them constant.
     resonant : bool
@@ -72,6 +79,9 @@ class LinearEquations:
     damping: NDArray
     stiffness: NDArray
     radiation: Transfer
+    steady_wind_loads: NDArray
+    winds: dict[str, str] = field(default_factory=WINDS.copy)
+    effective_wind: NDArray = field(default_factory=lambda: np.eye(len(WINDS))[0])
     remainder: Transfer | None = None
     wind_lag: Transfer | None = None
     rotor: Transfer | None = None
@@ -112,23 +122,18 @@ class LinearEquations:
         """Return factors (frequencies, 1, dofs): iω for a motion, and 1 for a rotor signal."""
         return np.where(np.isin(self.dofs, self.mechanical_dofs), 1j * omega[:, None, None], 1.0)
 
-    @property
-    def steady_wind_loads(self) -> NDArray:
-        """Loads (loads, 4) per unit of the wind inputs, with constant rotor signals."""
-        return np.vstack([wind_forces(self.system), self.outputs.wind])
-
     def rotor_loads(self, omega: NDArray) -> NDArray:
         """Return the loads (frequencies, loads, 4 or 6) per unit of the rotor's inputs."""
         assert self.rotor is not None
         return reindex(self.rotor(omega), tuple(force_signals(ROTOR_SIGNALS)), tuple(self.loads), 1)
 
     def wind_loads(self, omega: NDArray) -> NDArray:
-        """Return the loads (frequencies, loads, 4) per unit of the wind inputs."""
+        """Return the loads (frequencies, loads, winds) per unit of the `winds`."""
         loads = np.tile(self.steady_wind_loads + 0j, (len(omega), 1, 1))
         if self.wind_lag is not None:
             loads += self.wind_lag(omega)
-        if self.rotor is not None:  # the first input of both is the wind speed
-            loads[..., 0] += self.rotor_loads(omega)[..., 0]
+        if self.rotor is not None:  # its first input is the wind speed
+            loads += self.rotor_loads(omega)[..., :1] * self.effective_wind
         return loads
 
     def motion_loads(self, omega: NDArray) -> NDArray:
@@ -215,6 +220,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
         damping=damping,
         stiffness=stiffness,
         radiation=lambda omega: retardation_transform(system.hydro, omega),
+        steady_wind_loads=np.vstack([wind_forces(system), outputs.wind]),
         wind_lag=_wind_lag(system, outputs),
         rotor=_rotor_transfer(system.rotor) if system.rotor else None,
     )
@@ -254,13 +260,14 @@ def _wind_lag(system: System, outputs: LinearOutputs) -> Transfer | None:
     turbine = system.linear_turbine
     if not turbine.has_lag:
         return None
+    return lambda omega: turbine_loads(system, outputs, turbine.wind_lag(omega))
 
-    def lag(omega: NDArray) -> NDArray:
-        turbine_loads = turbine.wind_lag(omega)
-        forces = reindex(turbine_loads[:, : len(turbine.dofs)], turbine.dofs, system.dofs, 1)
-        return np.concatenate([forces, outputs.of_turbine(turbine_loads)], axis=1)
 
-    return lag
+def turbine_loads(system: System, outputs: LinearOutputs, rows: NDArray) -> NDArray:
+    """Return loads (frequencies, loads, inputs), given those in the rows of the turbine."""
+    dofs = system.linear_turbine.dofs
+    forces = reindex(rows[:, : len(dofs)], dofs, system.dofs, 1)
+    return np.concatenate([forces, outputs.of_turbine(rows)], axis=1)
 
 
 def _rotor_transfer(rotor: RotorResponse) -> Transfer:

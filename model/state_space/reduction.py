@@ -122,7 +122,7 @@ class Reduction:
         Parameters
         ----------
         inputs : Signals
-            The inputs that follow the wave elevations. The rotor responds to "wind".
+            The inputs that follow the wave elevations. The rotor responds to the `winds`.
         loads : (loads, inputs) array
             Forces and direct terms of the channels per unit input, with constant rotor signals.
         rotor : Block or None
@@ -231,9 +231,10 @@ class Reduction:
 
 def _rotor_inputs(equations: LinearEquations) -> Block:
     """Return the block from displacements, velocities and wind to what the rotor senses."""
-    per_wind = np.eye(len(SENSED), 1)  # the wind adds to the first signal, the relative wind
+    # The winds add to the first signal, the relative wind.
+    per_wind = np.eye(len(SENSED), 1) * equations.effective_wind
     matrix = np.hstack([*equations.system.sensed, per_wind])
-    inputs = motion_signals(equations.dofs, 0, 1) | {"wind": "m/s"}
+    inputs = motion_signals(equations.dofs, 0, 1) | equations.winds
     return Block.of(matrix, states={}, inputs=inputs, outputs=SENSED)
 
 

@@ -22,13 +22,7 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered
 from model.conventions import PLATFORM_DOFS
 from model.mooring.channels import is_tension
-from model.state_space.equations import (
-    WINDS,
-    LinearEquations,
-    Transfer,
-    force_signals,
-    motion_signals,
-)
+from model.state_space.equations import LinearEquations, Transfer, force_signals, motion_signals
 from model.state_space.proper import fit_proper
 from model.state_space.rational import RationalFit, realisation
 from model.state_space.sensitivity import SMALL, excited
@@ -64,7 +58,7 @@ class RemainderFitter:
     """Fits frequency-dependent loads, with weights that are their effect on the responses.
 
     The responses are those to several excitations: the `wave_loads` (frequencies, loads, headings)
-    at omega [rad/s], the `WINDS`, the controls of the rotor, and a force on each moving DOF.
+    at omega [rad/s], the `winds`, the controls of the rotor, and a force on each moving DOF.
 
     Attributes
     ----------
@@ -146,12 +140,13 @@ class RemainderFitter:
         return replace(fit, inputs={forces.get(name, name): unit for name, unit in inputs.items()})
 
     def wind_lag(self) -> Block:
-        """Fit what unsteady aerodynamics adds to the loads per unit of the `WINDS`."""
+        """Fit what unsteady aerodynamics adds to the loads per unit of the `winds`."""
         equations = self.equations
         assert equations.wind_lag is not None
         # Each wind input has a unit amplitude in its own excitation, and is zero in the others.
-        drive = np.eye(len(WINDS), self.motion.shape[2], self.first_wind)[None]
-        return self._fit("lag", equations.wind_lag(self.omega), drive, WINDS, equations.loads)
+        winds = equations.winds
+        drive = np.eye(len(winds), self.motion.shape[2], self.first_wind)[None]
+        return self._fit("lag", equations.wind_lag(self.omega), drive, winds, equations.loads)
 
     def rotor(self) -> Block:
         """Fit a state space from wind and nacelle motion (`SENSED`) to the rotor's `SIGNALS`.
@@ -164,7 +159,8 @@ class RemainderFitter:
         assert equations.rotor is not None
         # The inputs (frequencies, sensed, excitations) under each wave, wind or other excitation.
         drive = equations.sensed(self.omega) @ self.motion
-        drive[:, 0, self.first_wind] += 1.0  # the wind itself is part of the relative wind
+        winds = slice(self.first_wind, self.first_wind + len(equations.winds))
+        drive[:, 0, winds] += equations.effective_wind  # they are part of the relative wind
 
         speed, *others = SIGNALS  # the names; `SIGNALS` maps each to its unit
         _, band_top = equations.band

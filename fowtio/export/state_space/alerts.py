@@ -16,6 +16,7 @@ from fowtio.export.state_space.model import LinearModel
 from fowtio.report.quantities import channel_phrase, compared_channels
 from model.dynamics.modes import DRIFT
 from model.environment.sea import moments
+from model.state_space.equations import WINDS
 from model.turbine.control.tangent import CONTROLS
 
 _LISTED = 4  # channels in one alert
@@ -141,7 +142,7 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     """
     spectra = result.response.excitation
     wave_inputs = len(model.headings)
-    wind_inputs = sum(name not in CONTROLS for name in model.inputs[wave_inputs:])
+    wind_inputs = sum(name in WINDS for name in model.inputs)
     nearest = separation(model.headings, spectra.heading).argmin(axis=0)
     assignment = np.eye(wave_inputs)[:, nearest]  # (wave inputs, headings of the sea), 1 or 0
     wave_psd = assignment @ spectra.wave_spectrum

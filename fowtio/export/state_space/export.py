@@ -28,10 +28,17 @@ from fowtio.export.state_space.check import (
     undamped_frequencies,
 )
 from fowtio.export.state_space.fit import (
+    SolvedCase,
     fitting_settings,
     response_to,
     solved_case,
     with_resolved_loads,
+)
+from fowtio.export.state_space.individual_pitch import (
+    INDIVIDUAL_PITCH,
+    cyclic_outputs,
+    pitch_feedthrough,
+    why_no_individual_pitch,
 )
 from fowtio.export.state_space.loops import Loop, rotor_loop
 from fowtio.export.state_space.model import LinearModel, about_point
@@ -40,11 +47,16 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.results.study_results import StudyResults, build
 from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
-from model.loads.channels import ChannelResponse, LinearOutputs
+from model.loads.channels import ChannelResponse, LinearOutputs, channel_mean, join_outputs
+from model.state_space.cyclic_pitch import with_cyclic_pitch
 from model.state_space.equations import WINDS, LinearEquations
 from model.state_space.reduction import Reduction
+from model.system.response import Response
 from model.turbine.control.tangent import CONTROLS, SENSED
 from model.turbine.structure.kinematics import BLADE_CHANNELS
+
+EXTRA_INPUTS = (INDIVIDUAL_PITCH,)
+"""The inputs that a state space has only on request."""
 
 
 @entry_point
@@ -56,6 +68,7 @@ def state_space(
     loop: str = "closed",
     steady_wind: bool = False,
     headings: Sequence[float] | None = None,
+    inputs: Sequence[str] = (),
     progress: Progress | None = None,
 ) -> LinearModel:
     """Return the linear model of one load case as a state space, checked against `analyse`.
@@ -78,6 +91,9 @@ def state_space(
     headings : sequence of float, optional
         Headings of the wave inputs [rad]; by default those of the seas. An empty list omits the
         waves.
+    inputs : sequence of str
+        Further inputs. "individual_pitch" adds the cyclic blade pitch, with the tilt and yaw
+        moments of the rotor as outputs.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
 
@@ -89,7 +105,8 @@ def state_space(
     Raises
     ------
     ModelError
-        The load case, loop or heading is unknown, or the load case has no solution.
+        The load case, loop, heading or input is unknown, or the load case lacks that input or has
+        no solution.
     CheckError
         The model is physically implausible.
 
@@ -105,6 +122,8 @@ def state_space(
     require_type("settings", settings, Settings | None, "fowtio.Settings")
     if headings is not None and (np.ndim(headings) != 1 or not np.isfinite(headings).all()):
         raise ModelError(f"headings is {headings!r}, expected a list of finite angles")
+    if isinstance(inputs, str) or not set(inputs) <= set(EXTRA_INPUTS):
+        raise ModelError(f"inputs is {inputs!r}, expected a list of {', '.join(EXTRA_INPUTS)}")
 
     model = model if isinstance(model, Model) else build(model)
     model = model.with_hydro_loads(False)  # the state space has no such outputs
@@ -115,10 +134,15 @@ def state_space(
     operating_points = assemble_model(model, [case], fitting_settings(settings))
     operating_points = replace(operating_points, tangent_rotor=True)
     require_plausible(operating_point_alerts(operating_points), case.name)
+    point = operating_points.point_of(case)
+    if INDIVIDUAL_PITCH in inputs and (reason := why_no_individual_pitch(point, case)):
+        raise ModelError(
+            f"the inputs {INDIVIDUAL_PITCH!r} cannot be given: load case {case.name!r} {reason}"
+        )
     (result,) = solve_cases(operating_points.linear)
     result = with_resolved_loads(result, members=model.hull is not None)
     results = StudyResults.of(operating_points, [result])
-    linear = _best_fit(results[0], headings, closed=loop == "closed")
+    linear = _best_fit(results[0], headings, closed=loop == "closed", inputs=inputs)
     alerts = by_severity([*linear.alerts, *concerning(results.alerts, [case.name])])
     return replace(linear, alerts=tuple(alerts))
 
@@ -133,18 +157,18 @@ def _load_case(model: Model, case: LoadCase | str | None) -> LoadCase:
 
 
 def _best_fit(
-    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool
+    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool, inputs: Sequence[str]
 ) -> LinearModel:
     """Fit the state space, and retry with a longer time advance if a response to waves fails.
 
     The second fit is returned if fewer of its responses exceed the tolerance.
     """
-    first = _fitted_model(result, headings, closed)
+    first = _fitted_model(result, headings, closed, inputs)
     failed = _failed(first)  # (channels, inputs), with the wave inputs first
     # In turbulence the fit of the rotor, which is not refined, determines the error.
     if result.rotor is not None or not failed[:, : len(first.headings)].any():
         return first
-    second = _fitted_model(result, headings, closed, long_shift=True)
+    second = _fitted_model(result, headings, closed, inputs, long_shift=True)
     return second if _failed(second).sum() < failed.sum() else first
 
 
@@ -154,13 +178,17 @@ def _failed(model: LinearModel) -> np.ndarray:
 
 
 def _fitted_model(
-    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool, long_shift: bool = False
+    result: LoadCaseResult,
+    headings: Sequence[float] | None,
+    closed: bool,
+    inputs: Sequence[str],
+    long_shift: bool = False,
 ) -> LinearModel:
     """Fit the state space of a solved load case, and check it against the frequency domain.
 
     Each of the `headings` [rad] gets a wave elevation input; None selects those of the load case.
-    `closed` keeps the controller in the loop. `long_shift` fits the wave loads with a longer time
-    advance, which needs more states.
+    `closed` keeps the controller in the loop, and `inputs` are some of the `EXTRA_INPUTS`.
+    `long_shift` fits the wave loads with a longer time advance, which needs more states.
     """
     point = result.point
     sea_headings = tuple(dict.fromkeys(sea.heading for sea in result.case.seas))
@@ -172,7 +200,7 @@ def _fitted_model(
     # model without wave inputs still needs the waves of the load case, which weight the fits.
     response, columns = response_to(result, headings or sea_headings)
     indices = list(columns.values())
-    solved = solved_case(result, _outputs(result), response)
+    solved = _solved(result, response, inputs)
     equations, waves, channels = solved.equations, solved.waves, solved.channels
 
     # The reduction approximates the frequency-dependent forces by rational functions.
@@ -199,6 +227,16 @@ def _fitted_model(
         *input_alerts(model, result),
     )
     return replace(model, check=check, alerts=alerts)
+
+
+def _solved(result: LoadCaseResult, response: Response, inputs: Sequence[str]) -> SolvedCase:
+    """Return the equations of a load case, with the cyclic pitch if `inputs` asks for it."""
+    if INDIVIDUAL_PITCH not in inputs:
+        return solved_case(result, _outputs(result), response)
+    outputs = join_outputs([_outputs(result), cyclic_outputs(result.point)])
+    solved = solved_case(result, outputs, response)
+    direct = pitch_feedthrough(result.point, outputs)[:, 1:]
+    return replace(solved, equations=with_cyclic_pitch(solved.equations, direct))
 
 
 def _compared(
@@ -232,8 +270,8 @@ def _outputs(result: LoadCaseResult) -> LinearOutputs:
     return replace(outputs, names=tuple(names))
 
 
-def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
-    return WINDS if result.point.wind_speed else {}
+def _wind_inputs(result: LoadCaseResult, equations: LinearEquations) -> dict[str, str]:
+    return equations.winds if result.point.wind_speed else {}
 
 
 def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
@@ -246,7 +284,7 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     # Beside the waves, the inputs are wind and controls, such as the blade pitch. Each column of
     # `loads` holds the loads per unit of one input. It is zero for a control that acts only through
     # the rotor model, `loop.rotor`.
-    winds = _wind_inputs(result)
+    winds = _wind_inputs(result, equations)
     inputs = winds | {name: CONTROLS[name] for name in loop.controls}
     control_loads = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
     loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *control_loads])
@@ -255,7 +293,8 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     )
 
     # The signals are deviations from these means, which become the operating point.
-    channel_means = result.statistics.select(point.outputs.names).mean
+    channel_means = channel_mean(equations.outputs, result.response).copy()
+    channel_means[: len(point.outputs.names)] = result.statistics.select(point.outputs.names).mean
     means = {
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
         **dict(zip(equations.outputs.names, channel_means, strict=True)),
@@ -292,7 +331,7 @@ def _reference(
     equations = loop.equations
     omega = result.omega
     wave_count = wave_loads.shape[2]
-    wind_count = len(_wind_inputs(result))
+    wind_count = len(_wind_inputs(result, equations))
     # Collect the loads (frequencies, loads, inputs) of waves, wind and controls, in this order.
     loads = [wave_loads, equations.wind_loads(omega)[..., :wind_count]]
     loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
@@ -312,6 +351,6 @@ def _reference(
         first = 0 if result.rotor is None else 1
         if result.point.system.linear_turbine.turbulence is not None:
             wind_count = 0  # the inputs of `analyse` include the turbulence correlated with them
-        for k in range(first, min(wind_count, solved.shape[2] - channels.headings)):
+        for k in range(first, min(wind_count, len(WINDS), solved.shape[2] - channels.headings)):
             reference[..., wave_count + k] = solved[..., channels.headings + k]
     return reference

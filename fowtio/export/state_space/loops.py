@@ -8,6 +8,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.export.state_space.individual_pitch import pitch_feedthrough
 from model.blocks import Block, Signals
 from model.dynamics.dofs import reindex
 from model.state_space.equations import LinearEquations
@@ -89,7 +90,8 @@ def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loo
     assert pitch is not None
     # Per radian of blade pitch: the forces on the DOFs, and the feedthrough to the channels.
     forces = reindex(pitch.force, turbine.dofs, point.system.dofs)
-    direct = point.outputs.of_turbine(turbine.pitch_derivative[:, None])[:, 0]
+    direct = equations.outputs.of_turbine(turbine.pitch_derivative[:, None])[:, 0]
+    direct = direct + pitch_feedthrough(point, equations.outputs)[:, 0]
     return Loop(
         equations=equations,
         description="no controller",

@@ -453,6 +453,12 @@ class AerodynamicLoads:
         d_position = state.central_difference(varied.flow(varied.relative, self.skew))
         return d_position, self.flow_change(-state.central_difference(varied.points.position))
 
+    @property
+    def displaced_mean_forces(self) -> NDArray:
+        """The loads (free coordinates, azimuths, rows) of the mean forces per unit displacement."""
+        mean_forces, _, _ = self._forces
+        return self.state.central_difference(self._perturbed_elements.loads(mean_forces[None]))
+
     @cached_property
     def rotor(self) -> LinearLoads:
         """The aerodynamic mean force, damping and stiffness (loads, coordinates) of the blades.
@@ -463,10 +469,7 @@ class AerodynamicLoads:
         # The change of the flow at each element per unit displacement and per unit velocity
         d_position, d_velocity = self.flow_by_motion
         # A displacement changes the flow, and also moves and rotates the mean forces.
-        mean_forces, _, _ = self._forces
-        geometric = state.central_difference(
-            self._perturbed_elements.loads(mean_forces[None]).mean(axis=1)
-        )
+        geometric = self.displaced_mean_forces.mean(axis=1)
         damping = -state.padded_with_locked(self.loads_of(d_velocity))
         return LinearLoads(
             force=self.periodic.mean(axis=0),

@@ -73,11 +73,7 @@ class Lag:
         per_displacement = d_position @ coordinates_per_dof + d_velocity @ rates_per_dof
         flow = np.concatenate([per_displacement, d_velocity @ rates, flow_per_sum], axis=-1)
 
-        # An input at ω reaches a blade at ω (order 0), ω + Ω (order 1) and ω - Ω (order -1). The
-        # last part is the conjugate of order 1 at Ω - ω, which is where `_at` reads it.
-        collective = _harmonic_loads(loads, element_lag, flow, order=0)
-        cyclic = _harmonic_loads(loads, element_lag, flow, order=1)
-        table = np.concatenate([collective, cyclic, cyclic.conj()], dtype=np.complex64)
+        table = _tabulated(loads, element_lag, flow)
         motions = 2 * rates.shape[1]  # a displacement and a velocity for each DOF
         self._motion_table = table[..., :motions].copy()
         self._wind_table = table[..., motions:].copy()
@@ -123,6 +119,22 @@ class Lag:
         """Return the lag loads (frequencies, rows, winds) of weighted sums (..., sums, winds)."""
         per_sum = self._at(omega, np.ascontiguousarray(self._wind_table[:, rows]))
         return np.matmul(per_sum, sums, dtype=complex)  # the table has single precision
+
+    def flow_loads(self, omega: NDArray, loads: AerodynamicLoads, flow: NDArray) -> NDArray:
+        """Return the lag loads (frequencies, rows, inputs) of further inputs at omega [rad/s].
+
+        `flow` (azimuths, elements, 4, inputs) is the change of the flow per unit of each.
+        """
+        return self._at(omega, _tabulated(loads, loads.element_lag(self.speed * _RATIOS), flow))
+
+
+def _tabulated(loads: AerodynamicLoads, element_lag: NDArray, flow: NDArray) -> NDArray:
+    """Return the table (3 × ratios, rows, inputs) of the `_harmonic_loads` that `Lag` reads."""
+    # An input at ω reaches a blade at ω (order 0), ω + Ω (order 1) and ω - Ω (order -1). The
+    # last part is the conjugate of order 1 at Ω - ω, which is where `_at` reads it.
+    collective = _harmonic_loads(loads, element_lag, flow, order=0)
+    cyclic = _harmonic_loads(loads, element_lag, flow, order=1)
+    return np.concatenate([collective, cyclic, cyclic.conj()], dtype=np.complex64)
 
 
 def _harmonic_loads(

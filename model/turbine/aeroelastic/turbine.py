@@ -34,6 +34,7 @@ from model.environment.wind_grid import WindGrid
 from model.frequencies import cached_by_grid, forget_grids
 from model.reuse import cached_property
 from model.turbine.aeroelastic.aerodynamics import AXIAL, VELOCITY, AerodynamicLoads, Airflow
+from model.turbine.aeroelastic.cyclic_pitch import cyclic_flow, cyclic_loads
 from model.turbine.aeroelastic.lag import Lag
 from model.turbine.aeroelastic.quadratic import chordwise_cumulants
 from model.turbine.aeroelastic.stability import blade_damping, undamped_share
@@ -433,6 +434,33 @@ class AeroelasticTurbine(LinearTurbine):
         """Loads (dofs + channels,) per radian of a blade pitch that is no DOF, without lags."""
         stiffness = self._structural.stiffness + self.aerodynamic.rotor.stiffness
         return -self.row_selection @ stiffness[:, PITCH]
+
+    def _cyclic_pitch_rows(self, omega: NDArray) -> NDArray:
+        """Return the generalised loads (frequencies, rows, 2) of the cyclic pitch, with lags."""
+        air = self.aerodynamic
+        loads = np.tile(cyclic_loads(air) + 0j, (len(omega), 1, 1))
+        if self._lag is not None:
+            loads += self._lag.flow_loads(omega, air, cyclic_flow(air))
+        return loads
+
+    @cached_property
+    def cyclic_pitch_wind(self) -> NDArray:
+        """The rotor-effective wind speed (2,) [m/s] per radian of a steady cosine and sine pitch.
+
+        It has their torque, which does not cancel between the blades in shear or skewed flow.
+        """
+        steady = np.zeros(1)
+        wind_per_torque, _ = self.equivalent_wind(steady)
+        return (wind_per_torque * self._cyclic_pitch_rows(steady)[0, GENERATOR]).real
+
+    def cyclic_pitch_loads(self, omega: NDArray) -> NDArray:
+        """Return the loads (frequencies, dofs + channels, 2) per radian of cosine and sine pitch.
+
+        In closed loop, the rotor simulation supplies thrust and torque of the `cyclic_pitch_wind`.
+        """
+        blades = self._cyclic_pitch_rows(omega)
+        no_wind = None if self._lag is None else np.zeros((len(self._lag.patterns), 2))
+        return self.lagged_wind_loads(omega, blades, no_wind, 0 * blades, self.cyclic_pitch_wind)
 
     @cached_property
     def channels(self) -> TurbineChannels:

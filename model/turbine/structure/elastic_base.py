@@ -194,6 +194,10 @@ class TurbineOnHull:
         """Return the lag loads (frequencies, dofs + channels, 4) per unit wind input."""
         return self.load_transformation @ self.on_rigid_base.wind_lag(omega)
 
+    def cyclic_pitch_loads(self, omega: NDArray) -> NDArray:
+        """Return the loads (frequencies, dofs + channels, 2) per radian of the cyclic pitch."""
+        return self.load_transformation @ self.on_rigid_base.cyclic_pitch_loads(omega)
+
     def excitation(
         self,
         omega: NDArray,

@@ -176,6 +176,18 @@ class LinearTurbine(ABC):
         force = self.matrices.controls.force
         return np.append(force, self.channels.transfer @ force[:6])
 
+    @property
+    def cyclic_pitch_wind(self) -> NDArray:
+        """The rotor-effective wind speed (2,) [m/s] per radian of cosine and sine pitch."""
+        return np.zeros(2)
+
+    def cyclic_pitch_loads(self, omega: NDArray) -> NDArray:
+        """Return the loads (frequencies, dofs + channels, 2) per radian of cosine and sine pitch.
+
+        Only a turbine that `loads_blades` has them; others raise ValueError.
+        """
+        raise ValueError("constant matrices have no loads of a cyclic blade pitch")
+
     def excitation(
         self,
         omega: NDArray,
