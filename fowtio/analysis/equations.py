@@ -96,7 +96,10 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     # Such a motion therefore remains a DOF, and a stiff spring holds the reference point.
     dofs = _free_dofs(model, operation, turbine, dampers)
     structural_dofs = [dof for dof in dofs if dof not in ROTOR_SIGNALS]
-    if constrained := constrained_dofs(structural_dofs, model.reference_point, model.locked_offset):
+    constrained = constrained_dofs(structural_dofs, model.reference_point, model.locked_offset)
+    if model.moving_base:
+        constrained = tuple(dof for dof in PLATFORM_DOFS if dof not in dofs)
+    if constrained:
         mass = np.sum([widen(part, PLATFORM_DOFS).mass for part in parts], axis=0)
         parts.append(
             constraint_contribution(constrained, model.reference_point, model.locked_offset, mass)

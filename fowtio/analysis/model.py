@@ -239,6 +239,8 @@ class Model:
         PtfmSurge, PtfmSway and PtfmHeave are its translations.
     locked_offset : (6,) array
         Values at that point of the platform motions that are not among `dofs` [m, rad].
+    moving_base : bool
+        Set by exports that prescribe the platform's motion. Locked motions stay in the equations.
     equivalent_structure : bool
         True if tower, nacelle and rotor were identified from linearisation files. They then have
         the turbine's geometry and mass matrix, but neither its mass distribution nor its stiffness,
@@ -304,6 +306,7 @@ class Model:
     accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
     reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
     locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
+    moving_base: bool = False
     equivalent_structure: bool = False
     aerodynamics: Aerodynamics | None = None
     blade: Blade | None = None

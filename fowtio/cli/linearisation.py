@@ -150,7 +150,7 @@ def statespace(
     ] = None,
     waves: Annotated[bool, option("wave elevation inputs")] = True,
     inputs: Annotated[
-        str | None, option("further inputs; individual_pitch: cyclic pitch, tilt and yaw moments")
+        str | None, option("further inputs, comma-separated: motion, individual_pitch")
     ] = None,
     figures: FIGURES = True,
     images: IMAGES = False,

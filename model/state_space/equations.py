@@ -20,7 +20,7 @@ from model.dynamics.dofs import platform_matrix, reindex
 from model.frequencies import distinct
 from model.froude import frequency_factor
 from model.hydro.radiation import retardation_transform
-from model.loads.channels import LinearOutputs, channel_output_matrix
+from model.loads.channels import MOTION_CHANNELS, LinearOutputs, channel_output_matrix
 from model.system.assemble import System
 from model.system.response import Response
 from model.turbine.control.response import (
@@ -38,6 +38,14 @@ Transfer = Callable[[NDArray], NDArray]
 
 WINDS = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
 """Uniform wind along and across its mean direction, and linear gradients of the former."""
+
+BASE_CHANNELS = tuple(MOTION_CHANNELS[dof][0] for dof in PLATFORM_DOFS)
+BASE_INPUTS = {
+    f"base_{dof}{quantity}": dof_unit(dof) + per_time
+    for quantity, per_time in (("", ""), ("_velocity", "/s"), ("_acceleration", "/s^2"))
+    for dof in PLATFORM_DOFS
+}
+"""A prescribed motion of the platform: the values of these channels, and their two derivatives."""
 
 _BAND = 2 * np.pi * np.array([0.005, 0.5])  # rad/s at full scale
 
@@ -70,6 +78,8 @@ class LinearEquations:
         Rotor signals (frequencies, 5, 4 or 6) per `SENSED` and controls. None holds them constant.
     resonant : bool
         Whether the remainder resolves weakly damped resonances of mooring lines.
+    moving_base : bool
+        Whether the platform follows the `BASE_INPUTS`, instead of its own equations.
     """
 
     system: System
@@ -86,6 +96,7 @@ class LinearEquations:
     wind_lag: Transfer | None = None
     rotor: Transfer | None = None
     resonant: bool = False
+    moving_base: bool = False
 
     @property
     def dofs(self) -> tuple[str, ...]:
@@ -93,9 +104,37 @@ class LinearEquations:
         return self.system.dofs
 
     @property
+    def free_dofs(self) -> tuple[str, ...]:
+        """The DOFs that the equations determine. A moving base is rigid, so its modes rest."""
+        if not self.moving_base:
+            return self.system.free_dofs
+        hull_modes = self.system.tower_base.modes if self.system.tower_base else ()
+        return tuple(dof for dof in self.dofs if dof not in (*PLATFORM_DOFS, *hull_modes))
+
+    @property
+    def free_motion(self) -> NDArray:
+        """The motion (dofs, free_dofs) per unit of each of the `free_dofs`."""
+        if not self.moving_base:
+            return self.system.free_motion
+        return reindex(np.eye(len(self.dofs)), self.dofs, self.free_dofs)
+
+    @property
+    def base_inputs(self) -> dict[str, str]:
+        """The `BASE_INPUTS`, or none if the platform floats."""
+        return BASE_INPUTS if self.moving_base else {}
+
+    @property
+    def base_motion(self) -> NDArray:
+        """The motion (dofs, 6) per unit of the `BASE_CHANNELS`; (dofs, 0) for a floater."""
+        if not self.moving_base:
+            return np.zeros((len(self.dofs), 0))
+        per_dof = reindex(self.outputs.select(BASE_CHANNELS).position, self.dofs, PLATFORM_DOFS)
+        return reindex(np.linalg.inv(per_dof), PLATFORM_DOFS, self.dofs, 0)
+
+    @property
     def state_dofs(self) -> tuple[str, ...]:
         """The motions that become states. The others are locked, or follow these through a lock."""
-        return tuple(dof for dof in self.mechanical_dofs if dof in self.system.free_dofs)
+        return tuple(dof for dof in self.mechanical_dofs if dof in self.free_dofs)
 
     @property
     def platform_moves(self) -> NDArray:
@@ -153,6 +192,21 @@ class LinearEquations:
             loads += self.rotor_loads(omega)[..., : len(SENSED)] @ self.sensed(omega)
         return loads
 
+    def base_loads(self, omega: NDArray) -> NDArray:
+        """Return the loads (frequencies, loads, base_inputs): the three parts of `motion_loads`."""
+        outputs = self.outputs
+        forces = -np.stack([self.stiffness, self.damping, self.mass])
+        channels = np.stack([outputs.position, outputs.velocity, outputs.acceleration])
+        loads = np.tile(np.hstack([forces, channels]) + 0j, (len(omega), 1, 1, 1))
+        position, velocity, acceleration = np.moveaxis(loads, 1, 0)
+        if self.remainder is not None:
+            velocity += self.remainder(omega)
+        if self.rotor is not None:
+            per_sensed = self.rotor_loads(omega)[..., : len(SENSED)]
+            position += per_sensed @ self.system.sensed[0]
+            velocity += per_sensed @ self.system.sensed[1]
+        return np.dstack([part @ self.base_motion for part in (position, velocity, acceleration)])
+
     def responses(self, omega: NDArray, loss_factor: float = 0.0) -> tuple[NDArray, NDArray]:
         """Solve the equations for unit loads at omega [rad/s].
 
@@ -160,10 +214,10 @@ class LinearEquations:
         loads). The loss factor η adds the hysteretic damping i η K.
 
         A load is either a force on a DOF or a term that adds directly to an output channel.
-        Locks are rigid: only the virtual work in the `System.free_motion` must vanish.
+        Locks are rigid: only the virtual work in the `free_motion` must vanish.
         """
         forces, output_matrix = np.split(self.motion_loads(omega), [len(self.dofs)], axis=1)
-        free = self.system.free_motion
+        free = self.free_motion
         impedance = free.T @ (1j * loss_factor * self.stiffness - forces) @ free
         receptance = free @ np.linalg.inv(impedance) @ free.T
 

@@ -26,6 +26,7 @@ from model.mooring.system import (
     mooring_state,
 )
 from model.state_space.equations import WINDS, LinearEquations, force_signals, motion_signals
+from model.state_space.moving_base import HULL_LOADS, base_means
 from model.state_space.reduction import SPEED_RATE, Reduction
 from model.state_space.state_space import StateSpace
 from model.system.assemble import MeanPosition, System
@@ -98,9 +99,10 @@ def floater_space(
     moving = equations.mechanical_dofs
     channels = equations.outputs
     motions = motion_signals(moving, 0, 1, 2)  # displacements, velocities and accelerations
+    hull_loads = HULL_LOADS if equations.moving_base else {}
     # The plant joins the structure and all fits. `loaded` makes each load a further input.
     plant = reduction.connected(
-        WINDS, equations.steady_wind_loads, rotor=None, sensors=motions, loaded=True
+        WINDS, equations.steady_wind_loads, rotor=None, sensors=hull_loads | motions, loaded=True
     )
 
     # The last outputs of the plant are the motions, from which the kinematic outputs follow.
@@ -108,7 +110,7 @@ def floater_space(
     per_motion = np.hstack(list(reindex(matrices, equations.dofs, moving)))
     c = _combine_motions(plant.c, per_motion)
     d = _combine_motions(plant.d, per_motion)
-    d[len(channels.names) :] += reindex(kinematic.wind, tuple(WINDS), tuple(plant.inputs))
+    d[len(d) - len(kinematic.names) :] += reindex(kinematic.wind, tuple(WINDS), tuple(plant.inputs))
 
     # Each port drives a combination of the inputs of the plant.
     per_port = np.array([[port.acts.get(name, 0.0) for port in ports] for name in plant.inputs])
@@ -126,11 +128,11 @@ def floater_space(
         c=c,
         d=d @ per_port,
         start=np.array([port.start for port in ports]),
-        mean=np.append(channels.mean, kinematic.mean),
+        mean=np.r_[channels.mean, [base_means(equations)[n] for n in hull_loads], kinematic.mean],
         inputs=tuple(port.name for port in ports),
         input_units=tuple(port.unit for port in ports),
-        outputs=(*channels.names, *kinematic.names),
-        output_units=(*channels.units, *kinematic.units),
+        outputs=(*channels.names, *hull_loads, *kinematic.names),
+        output_units=(*channels.units, *hull_loads.values(), *kinematic.units),
         initial=np.eye(len(shared))[:, shared],
         shared=np.eye(len(shared))[shared],
         shared_mean=np.pad(state_offset, (0, int(shared.sum()) - len(state_offset))),
@@ -160,8 +162,9 @@ def with_thrust_slope(space: StateSpace, tangent: Block) -> StateSpace:
     slope = tangent.d[thrust_row, wind_column]  # ∂T/∂U [N s/m]
     thrust = space.inputs.index("rotor_thrust")
     sensed_wind = SENSED_ROWS[:1]
+    space = space.fed_back(["rotor_thrust"], sensed_wind, gain=[[slope]])
     return replace(
-        space.fed_back(["rotor_thrust"], sensed_wind, gain=[[slope]]),
+        space,
         b=np.column_stack([space.b, -slope * space.b[:, thrust]]),
         d=np.column_stack([space.d, -slope * space.d[:, thrust]]),
         start=np.append(space.start, 0.0),
@@ -212,6 +215,14 @@ def wind_ports(speed: float) -> list[Port]:
     return [
         Port(name=name, unit=unit, acts={name: 1.0}, start=speed if name == "wind" else 0.0)
         for name, unit in WINDS.items()
+    ]
+
+
+def base_ports(equations: LinearEquations) -> list[Port]:
+    """Return the ports of a moving base, which start in the mean position."""
+    return [
+        Port(name=name, unit=unit, acts={name: 1.0}, start=base_means(equations)[name])
+        for name, unit in equations.base_inputs.items()
     ]
 
 
@@ -297,6 +308,8 @@ def force_ports(
     for connection in points:
         point = connection.point
         moving = MovingPoint(point, system)
+        if equations.moving_base and moving.part == HULL:
+            continue  # such a force belongs to the model that moves the hull
         direct = _section_loads(system, structure, sections, channels, moving.at_rest)
         direct *= moving.part != HULL  # a load on the hull passes no section
         add(f"point_{point.name}", _translation(point, system), direct, connection.force)

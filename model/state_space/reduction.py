@@ -26,6 +26,7 @@ from model.state_space.equations import (
 )
 from model.state_space.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
 from model.state_space.lead_time import fit_with_lead
+from model.state_space.moving_base import hull_loads
 from model.state_space.radiation.fit import RadiationFit, fit_radiation
 from model.state_space.remainder import (
     Caller,
@@ -60,6 +61,8 @@ class Reduction:
 
     Attributes
     ----------
+    radiation : RadiationFit or None
+        None on a moving base, which has no `excitation` either.
     waves : WaveForce
         With the loads that make up for errors of the other fits.
     excitation : mapping of str to ExcitationFit
@@ -71,7 +74,7 @@ class Reduction:
     """
 
     equations: LinearEquations
-    radiation: RadiationFit
+    radiation: RadiationFit | None
     waves: WaveForce
     excitation: Mapping[str, ExcitationFit] = field(default_factory=dict)
     remainder: Block | None = None
@@ -96,7 +99,9 @@ class Reduction:
     def blocks(self) -> list[Block]:
         """Return the unconnected blocks: structure, radiation, wave filters, and the other fits."""
         units = self.equations.loads
-        blocks = [self._structure(), self._radiation()]
+        blocks = [self._structure()]
+        if self.radiation is not None:
+            blocks.append(self._radiation(self.radiation))
         # A wave filter turns an elevation into the six platform forces and the loads named in
         # `fit.extra_load_names`. Its matrix is [[A, B], [C, 0]].
         for name, fit in self.excitation.items():
@@ -123,13 +128,14 @@ class Reduction:
         ----------
         inputs : Signals
             The inputs that follow the wave elevations. The rotor responds to the `winds`.
+            The `base_inputs` of the equations follow in turn.
         loads : (loads, inputs) array
             Forces and direct terms of the channels per unit input, with constant rotor signals.
         rotor : Block or None
             The controlled rotor, from relative wind, nacelle motion and generator slip (`SENSED`)
             and some of the inputs to its signals: speed, blade pitch, torque, power and thrust.
         sensors : Signals
-            Internal signals that become further outputs.
+            Internal signals that become further outputs, such as the `HULL_LOADS` of a moving base.
         loaded : bool
             Whether each of the `LinearEquations.loads`, and `SPEED_RATE`, is a further input.
         """
@@ -141,8 +147,10 @@ class Reduction:
         if rotor is not None:
             sensing = _rotor_inputs(equations)
             blocks += [sensing, _as_forces(rotor), generator_speed("force_rotor_speed")]
+        if equations.moving_base:
+            blocks.append(hull_loads(equations))
 
-        all_inputs = {**dict.fromkeys(self.excitation, "m"), **inputs}
+        all_inputs = {**dict.fromkeys(self.excitation, "m"), **inputs, **equations.base_inputs}
         if loaded:
             all_inputs |= equations.loads | {SPEED_RATE: "rad/s^2"}
         model = connect([*blocks, *fits], all_inputs, {**channel_signals(channels), **sensors})
@@ -183,26 +191,32 @@ class Reduction:
         The states are the free displacements q, followed by the velocities of those with a mass.
         With x = T q, the equations are Tᵀ (M x'' + B x' + K x − f) = 0. The penalty springs of
         locked motions drop out; they would be undamped modes that every step of an input excites.
+
+        A moving base adds its motion u to x = T q + G u. Then u, u' and u'' are further inputs.
         """
         equations = self.equations
-        system = equations.system
         motions = equations.mechanical_dofs  # the other DOFs are rotor signals, such as the thrust
         dofs = equations.state_dofs
-        free = reindex(reindex(system.free_motion, system.dofs, motions, 0), system.free_dofs, dofs)
-        # The radiation fit corrects the added mass at infinite frequency.
-        mass = equations.mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
-        matrices = np.stack([mass, equations.damping, equations.stiffness])
-        mass, damping, stiffness = free.T @ reindex(matrices, equations.dofs, motions, 1, 2) @ free
+        free = reindex(equations.free_motion, equations.dofs, motions, 0)
+        free = reindex(free, equations.free_dofs, dofs)
+        base = reindex(equations.base_motion, equations.dofs, motions, 0)
+        mass = equations.mass
+        if self.radiation is not None:  # its fit corrects the added mass at infinite frequency
+            mass = mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
+        matrices = np.stack([equations.stiffness, equations.damping, mass])
+        matrices = free.T @ reindex(matrices, equations.dofs, motions, 1, 2)
+        stiffness, damping, mass = matrices @ free
 
         # The speed of an idling rotor has no mass: its inertia is in the damping matrix. Its
         # equation is of first order, so its rate is no state.
         has_mass = mass.any(axis=0)
         states = motion_signals(dofs, 0) | motion_signals(list(compress(dofs, has_mass)), 1)
 
-        # The columns of the following matrices are the states and then the forces.
-        identity = np.eye(len(states), len(states) + len(motions))
+        # The columns of the following matrices are the states, the forces and the base inputs.
+        inputs = force_signals(motions) | equations.base_inputs
+        identity = np.eye(len(states), len(states) + len(inputs))
         position, velocity_states = np.split(identity, [len(dofs)])
-        net_force = np.hstack([-stiffness, -damping[:, has_mass], free.T])
+        net_force = np.hstack([-stiffness, -damping[:, has_mass], free.T, *(-matrices @ base)])
         # Each equation is solved for x'', or for x' if the DOF has no mass.
         highest_derivative = np.linalg.inv(np.where(has_mass, mass, damping)) @ net_force
         velocity = highest_derivative.copy()
@@ -210,13 +224,13 @@ class Reduction:
         acceleration = highest_derivative * has_mass[:, None]
 
         rates = [velocity, acceleration[has_mass]]
-        outputs = [free @ position, free @ velocity, free @ acceleration]
-        matrix = np.vstack([*rates, *outputs])  # [[A, B], [C, D]]
-        return Block.of(matrix, states, force_signals(motions), motion_signals(motions, 0, 1, 2))
+        outputs = np.vstack([free @ position, free @ velocity, free @ acceleration])
+        outputs[:, len(states) + len(motions) :] += np.kron(np.eye(3), base)
+        matrix = np.vstack([*rates, outputs])  # [[A, B], [C, D]]
+        return Block.of(matrix, states, inputs, motion_signals(motions, 0, 1, 2))
 
-    def _radiation(self) -> Block:
+    def _radiation(self, fit: RadiationFit) -> Block:
         """Return the radiation force per platform velocity, without the states of locked DOFs."""
-        fit = self.radiation
         driven = reachable(fit.a, fit.b[:, self.equations.platform_moves].any(axis=1))
         return Block(
             a=fit.a[driven][:, driven],
@@ -306,12 +320,17 @@ def reduce_equations(
         Calls each fit with its arguments, and may do so through a cache.
     """
     indices = list(columns.values())
-    wave_loads = waves.loads(equations, waves.omega, indices)
+    if equations.moving_base:
+        wave_loads = equations.base_loads(waves.omega)
+    else:
+        wave_loads = waves.loads(equations, waves.omega, indices)
     similar = like.searches if like else None
     fitter = RemainderFitter(equations, waves.omega, wave_loads, similar, call)
     remainder = fitter.remainder()
     rotor = fitter.rotor() if fit_rotor else None
     wind_lag = fitter.wind_lag() if equations.wind_lag else None
+    if equations.moving_base:
+        return Reduction(equations, None, waves, {}, remainder, wind_lag, rotor, fitter.searches)
     if like is not None:  # only the fits above depend on the operating point
         return replace(
             like,

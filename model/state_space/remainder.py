@@ -59,6 +59,7 @@ class RemainderFitter:
 
     The responses are those to several excitations: the `wave_loads` (frequencies, loads, headings)
     at omega [rad/s], the `winds`, the controls of the rotor, and a force on each moving DOF.
+    On a moving base, its `base_loads` take the place of the waves.
 
     Attributes
     ----------
@@ -118,6 +119,8 @@ class RemainderFitter:
         band_weight = np.where(in_band[:, None], 1, above_band)
         self.per_load = np.stack(weights, axis=2) * band_weight[..., None]
         self.motion = np.concatenate([receptance @ loads, receptance[..., moving]], axis=2)
+        if equations.moving_base:  # its velocities are the second six excitations
+            self.motion[..., 6:12] += equations.base_motion / (1j * omega[:, None, None])
 
     def remainder(self) -> Block:
         """Fit a state space to the frequency-dependent loads other than radiation and control.

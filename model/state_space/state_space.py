@@ -92,13 +92,18 @@ class StateSpace:
     def fed_back(
         self, inputs: Sequence[str], outputs: Sequence[str], gain: ArrayLike
     ) -> StateSpace:
-        """Close the loop u = gain C x from some outputs to some inputs, without feedthrough."""
+        """Close the loop u = gain y from outputs y to inputs u that do not act on them directly."""
         columns = [self.inputs.index(name) for name in inputs]
         rows = [self.outputs.index(name) for name in outputs]
-        state_feedback = np.asarray(gain) @ self.c[rows]
-        a = self.a + self.b[:, columns] @ state_feedback
-        c = self.c + self.d[:, columns] @ state_feedback
-        return replace(self, a=a, c=c)
+        of_states, of_inputs = np.asarray(gain) @ self.c[rows], np.asarray(gain) @ self.d[rows]
+        to_rates, to_outputs = self.b[:, columns], self.d[:, columns]
+        return replace(
+            self,
+            a=self.a + to_rates @ of_states,
+            b=self.b + to_rates @ of_inputs,
+            c=self.c + to_outputs @ of_states,
+            d=self.d + to_outputs @ of_inputs,
+        )
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -194,6 +194,15 @@ static double fw_modal_row(const fw_model *m, int row)
     return sum;
 }
 
+/* One row of D (u - start), between the operating points. */
+static double fw_direct_row(const fw_model *m, int row, const double *column)
+{
+    double sum = 0.0;
+    int k;
+    for (k = m->v->point; k <= fw_last_point(m); k++) sum += fw_weight(m, k) * fw_direct(m->d.point + k, row, column, m->d.point[k].start);
+    return sum;
+}
+
 /* --- sea, turbulence and periodic loads */
 
 static double fw_height(const fw_model *m) { return fw_sea_height(&m->d.sea, m->parameter); }
@@ -552,6 +561,14 @@ static void fw_sense(const fw_model *m, double *sensed)
     for (k = 0; k < SENSORS; k++) sensed[k] = k < count && m->d.sensor[k] >= 0 ? fw_modal_row(m, m->d.sensor[k]) : 0.0;
 }
 
+/* Add what the rotor senses of a prescribed motion, once the columns are gathered. */
+static void fw_sense_base(const fw_model *m, fw_moment *p)
+{
+    int k;
+    for (k = 0; k < SENSED_DRAG && m->d.has_rotor; k++)
+        if (m->d.sensor[k] >= 0) p->sensed[k] += fw_direct_row(m, m->d.sensor[k], p->column);
+}
+
 /* --- Co-Simulation */
 
 /* Whether columns depend on the states. */
@@ -629,6 +646,7 @@ static void fw_part(fw_model *m, double t)
     int i, pass;
     fw_sense(m, start->sensed);
     fw_gather(m, t, m->from, start);
+    fw_sense_base(m, start);
     fw_call_controller(m, t, start);
     fw_react(m, start);
     fw_hold(m, start->column);
@@ -638,6 +656,7 @@ static void fw_part(fw_model *m, double t)
         if (pass) fw_correct_sensed(m, start, end);
         for (i = 0; i < EXTRAS; i++) fw_set_extra(m, i, extra[i] + 0.5 * h * (start->rate[i] + end->rate[i]));
         fw_gather(m, t + h, m->to, end);
+        if (!pass) fw_sense_base(m, end);
         fw_react(m, end);
     }
     fw_rise(m, end->column);
@@ -699,6 +718,13 @@ static double fw_row(fw_model *m, int row)
 {
     if (isnan(m->row[row])) m->row[row] = fw_modal_row(m, row);
     return m->row[row];
+}
+
+/* A platform motion from its mean, once the present columns are known. */
+static double fw_deviation(fw_model *m, int k)
+{
+    const int row = m->d.range.deviation[k];
+    return fw_row(m, row) + fw_direct_row(m, row, m->now.column);
 }
 
 /* Whether the hull moves, and quadratic drag would now dissipate more than twice or less than half as much as linear drag. */
@@ -784,15 +810,14 @@ static const char *fw_motion_outside(fw_model *m)
     const fw_mooring *t = &m->d.mooring;
     const double *coordinate = m->now.sensed + SENSED_POSITION;
     int k;
-    if (fabs(fw_row(m, r->deviation[2])) > r->reach[2] || fabs(fw_row(m, r->deviation[5])) > r->reach[5]
-        || hypot(fw_row(m, r->deviation[3]), fw_row(m, r->deviation[4])) > r->reach[3])
+    if (fabs(fw_deviation(m, 2)) > r->reach[2] || fabs(fw_deviation(m, 5)) > r->reach[5] || hypot(fw_deviation(m, 3), fw_deviation(m, 4)) > r->reach[3])
         return "A motion has left the range in which the model is nearly linear: a heel or yaw of 15 deg, or a heave of 10 m.";
     if (FW_PEAK_FACTOR * sqrt(fw_rotation_variance(m, 0) + fw_rotation_variance(m, 1)) > r->reach[3]
         || FW_PEAK_FACTOR * sqrt(fw_rotation_variance(m, 2)) > r->reach[5])
         return "Loads can be wrong by tens of per cent, because the standard deviation of heel or yaw exceeds 4 deg; use fowtio simulate.";
     for (k = 0; k < 2; k++) {
         if (!fw_mooring_is_nonlinear(m)) {
-            if (fabs(fw_row(m, r->deviation[k])) > r->reach[k])
+            if (fabs(fw_deviation(m, k)) > r->reach[k])
                 return "The linear mooring force errs by more than a quarter at this offset; set Settings.LinearMooring to 0.";
         } else if (fw_cell(t, coordinate, k) < 0.0 || fw_cell(t, coordinate, k) > t->cells) return "The offset has left the table of the moorings.";
     }
@@ -824,6 +849,7 @@ static const fw_moment *fw_now(fw_model *m)
     for (k = 0; k < m->d.rows; k++) m->row[k] = NAN;
     fw_sense(m, m->now.sensed);
     fw_gather(m, m->v->time, m->input, &m->now);
+    fw_sense_base(m, &m->now);
     fw_react(m, &m->now);
     m->now_known = 1;
     return &m->now;
@@ -840,7 +866,7 @@ static void fw_sample_rotations(fw_model *m)
     weight = fmin((m->v->time - s->time) / r->memory, FW_LARGEST_WEIGHT);
     fw_now(m);
     for (k = 0; k < 3; k++) {
-        const double change = fw_row(m, r->deviation[3 + k]) - s->mean[k];
+        const double change = fw_deviation(m, 3 + k) - s->mean[k];
         s->mean[k] += weight / FW_MEAN_MEMORY * change;
         s->variance[k] += weight * (change * change - s->variance[k]);
     }
@@ -861,10 +887,7 @@ static const char *fw_outside(fw_model *m)
 static double fw_linear_output(fw_model *m, int row)
 {
     const double *column = fw_now(m)->column;
-    double sum = fw_row(m, row);
-    int k;
-    for (k = m->v->point; k <= fw_last_point(m); k++) sum += fw_weight(m, k) * fw_direct(m->d.point + k, row, column, m->d.point[k].start);
-    return sum;
+    return fw_row(m, row) + fw_direct_row(m, row, column);
 }
 
 static int fw_lines_with_drag(const fw_model *m) { return fw_parameter(m, P_LINEAR_DRAG) == 0.0 ? m->d.line_drag.count : 0; }

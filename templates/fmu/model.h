@@ -12,7 +12,7 @@
 
 enum { V_TIME, V_INPUT, V_PARAMETER, V_INTEGER, V_CONSTANT, V_OUTPUT, V_STATE, V_DERIVATIVE, V_KINDS };
 enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ELEVATION, INPUT_MODE, INPUT_COMMAND, INPUT_ROLES };
-/* Rows that the nonlinear parts read within a step. They have no direct term. */
+/* Rows that the nonlinear parts read within a step. Only a prescribed motion gives them a direct term. */
 enum {
     SENSED_WIND, SENSED_VELOCITY, SENSED_PITCH_RATE, SENSED_SLIP,
     SENSED_DRAG,                         /* the platform's velocities */

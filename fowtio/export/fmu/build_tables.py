@@ -150,7 +150,7 @@ def build_tables(
     moorings = moorings and result.point.system.mooring is not None
 
     sea = _sea_table(exported) if "sea" in groups else None
-    drag = drag_of([case.result for case in solved])
+    drag = None if result.model.moving_base else drag_of([case.result for case in solved])
     if drag is not None:
         drag = with_fewer_elements(drag)
 
@@ -199,8 +199,11 @@ def _valid_range(
     cut_out = max(CUT_OUT * model.time_scale, highest_wind)
     std = dict(zip(result.statistics.names, result.statistics.std.tolist(), strict=True))
     rotations = (MOTION_CHANNELS[dof][0] for dof in ("roll", "pitch", "yaw"))
+    reach = linear_range(mooring, point.mean, PLATFORM_DOFS, length_scale)
+    if model.moving_base:  # the turbine is linear in any translation, and the importer has the rest
+        reach[:3], std = np.inf, {}
     return ValidRange(
-        reach=linear_range(mooring, point.mean, PLATFORM_DOFS, length_scale),
+        reach=reach,
         rotation_std=tuple(std.get(name, 0.0) for name in rotations),
         wave_height=result.case.wave_height,
         memory=ROTATION_MEMORY * model.time_scale,

@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity, concerning
-from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
+from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
@@ -35,6 +35,7 @@ from fowtio.export.fmu.trials.suite import (
     trial_alerts,
 )
 from fowtio.export.state_space.alerts import stability_alerts
+from fowtio.export.state_space.fit import on_moving_base
 from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import all_alerts
@@ -44,9 +45,10 @@ from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
 from model.froude import frequency_factor
-from model.state_space.equations import WINDS
+from model.state_space.equations import BASE_INPUTS, WINDS
 from model.state_space.mooring_table import COORDINATES
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
+from model.state_space.radiation.fit import RadiationFit
 from model.state_space.wave_flow import flow_output_names
 from model.state_space.wind_filter import rotor_gain
 from model.turbine.structure.channels import CYCLIC_ROWS
@@ -147,7 +149,9 @@ def export_fmu(
         FMI versions: "2.0", "3.0" or both.
     inputs : sequence of str, optional
         Groups of inputs: "elevation", "wave_force", "sea", "wind", "turbulence", "rotor",
-        "platform_force" and "tower_force". The default is all that the load case can have.
+        "platform_force" and "tower_force". The default, "all", is those that the load case can
+        have. "motion", "individual_pitch" and "line_failure" come only on request; without any of
+        the former, they add to "all". "motion" gives the turbine alone, on a moving base.
     controller : str
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.
@@ -206,7 +210,7 @@ def export_fmu(
     if check:
         need_fmpy()
 
-    operating_points = as_operating_points(model)
+    operating_points = _operating_points(model, moving_base="motion" in (inputs or ()))
     source = operating_points.model.source
     path = _target(Path(path), source.study.path.stem if source else "model")
     linearised = linearise(
@@ -237,7 +241,8 @@ def export_fmu(
     # These alerts are written into the FMU, for users who receive nothing else.
     substitutes = substitute_alerts(operating_points.model, result.point)
     messages = [alert.message for alert in (*substitutes, *fmu_alerts)]
-    provenance = provenance_of(operating_points.model, operating_points.settings).completed()
+    given = model if isinstance(model, Model) else model.model
+    provenance = provenance_of(given, operating_points.settings).completed()
     notes = description.notes | {"omitted": list(map(provenance.without_folders, messages))}
     description = replace(description, notes=notes, provenance=provenance.data())
 
@@ -269,6 +274,15 @@ def export_fmu(
         *fmu_alerts,
     ]
     return replace(exported, alerts=tuple(by_severity(alerts)))
+
+
+def _operating_points(model: Model | OperatingPoints, moving_base: bool) -> OperatingPoints:
+    """Return the operating points of all load cases, on request for a prescribed motion."""
+    if moving_base and isinstance(model, OperatingPoints):
+        return assemble_model(on_moving_base(model.model), model.cases, model.settings)
+    if moving_base and isinstance(model, Model):
+        return as_operating_points(on_moving_base(model))
+    return as_operating_points(model)
 
 
 def _findings(
@@ -434,21 +448,16 @@ def _title(model: Model, linearised: Linearised) -> str:
 def _notes(model: Model, linearised: Linearised) -> dict:
     """Return the origin of the FMU, the errors of its fits and its rotor data, as JSON data."""
     case = linearised.case
-    radiation = linearised.reduction.radiation
     excitation = linearised.reduction.excitation.get("elevation")
     names = linearised.point.outputs.names
     # With the hub displacement per unit of each channel, a record gives the velocity of the hub.
     hub_per_channel = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
-    _, passive_damping = radiation.min_damping  # before and after passivity was enforced
     return {
         "study": _study_title(model),
         "state": case.name,
         "wind_speed_m_s": case.wind_speed,
         "states": linearised.spaces[linearised.case_index].order,
-        "radiation_error_of_peak": radiation.largest_error,
-        "radiation_blocks": [list(b) for b in radiation.blocks],
-        "radiation_orders": list(radiation.orders),
-        "radiation_least_damping": passive_damping,
+        **_radiation_notes(linearised.reduction.radiation),
         "excitation_error_of_peak": None
         if excitation is None
         else float(excitation.error[:6].max()),  # over the six platform forces
@@ -465,12 +474,27 @@ def _notes(model: Model, linearised: Linearised) -> dict:
     }
 
 
+def _radiation_notes(fit: RadiationFit | None) -> dict:
+    """Return the sizes and errors of the radiation fit, as JSON data; a moving base has none."""
+    if fit is None:
+        return {}
+    _, passive_damping = fit.min_damping  # before and after passivity was enforced
+    return {
+        "radiation_error_of_peak": fit.largest_error,
+        "radiation_blocks": [list(b) for b in fit.blocks],
+        "radiation_orders": list(fit.orders),
+        "radiation_least_damping": passive_damping,
+    }
+
+
 def _input_group(column: str) -> str:
     """Return the group of an input of the state space; empty for a signal inside the FMU."""
     if column in ("blade_pitch", "generator_torque"):
         return "rotor"
     if column in WINDS:
         return "wind"
+    if column in BASE_INPUTS:
+        return "motion"
     known = ("elevation", "wave_force", "platform_force", "tower_force", "point")
     return next((group for group in known if column.startswith(group)), "")
 

@@ -14,11 +14,12 @@ import numpy as np
 
 from fowtio.export.fmu.names import COMMANDS, MEASURED_WIND, STATUS
 from fowtio.export.fmu.tables import FmuTables
-from model.state_space.equations import WINDS
-from model.state_space.ports import WAVE_FORCES
+from model.state_space.equations import BASE_INPUTS, WINDS
+from model.state_space.ports import SENSED_BLEND, WAVE_FORCES
 from model.state_space.state_space import StateSpace
 
 _AERODYNAMIC = ("rotor_thrust", "RtAeroMxh")
+_BASE_MOTION = tuple(name for name in BASE_INPUTS if not name.endswith("acceleration"))
 _ROOT_MOMENTS = ("RootMxb1", "RootMyb1")
 
 
@@ -50,7 +51,8 @@ def direct_outputs(
 
     # The status judges waves, wind and rotor. Forces reach it only through the motion.
     direct[np.isin(rows, STATUS)] = [
-        _is_wave(name) or name in (*WINDS, MEASURED_WIND, "blade_pitch") for name in inputs
+        _is_wave(name) or name in (*WINDS, MEASURED_WIND, "blade_pitch", *_BASE_MOTION)
+        for name in inputs
     ]
     return direct
 
@@ -77,6 +79,8 @@ def _changed_by(column: str, tables: FmuTables) -> Iterator[str]:
     if tables.rotor is not None:
         if column in ("wind", MEASURED_WIND, "blade_pitch"):
             yield from _AERODYNAMIC
+        if column in _BASE_MOTION:
+            yield from (*_AERODYNAMIC, SENSED_BLEND)
         if column in ("generator_torque", *COMMANDS):
             yield from ("generator_torque", "generator_power")
 

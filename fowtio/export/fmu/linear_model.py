@@ -30,6 +30,7 @@ from fowtio.export.state_space.fit import (
     check_headings,
     fitting_settings,
     heading_columns,
+    in_still_water,
     solved_case,
     with_resolved_loads,
 )
@@ -153,6 +154,8 @@ def linearise(
     )
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
+    if operating_points.model.moving_base:  # the importer has the floater and its waves
+        case, moorings, allow_unstable = in_still_water(case), False, True
     attached = _connections(operating_points.model, points or {}, moorings)
     groups = _input_groups(operating_points.point_of(case), case, inputs, controller)
     if not (groups or attached or not moorings):
@@ -239,7 +242,7 @@ def linearise(
         columns=columns,
         lead_time=lead_time,
         exact_waves=exact_waves,
-        attached=_with_fairleads(attached, point, moorings),
+        attached=_with_fairleads(attached, solved[case_index].result, moorings),
         reductions=tuple(reductions),
         spaces=tuple(spaces),
         tables=tables,
@@ -274,6 +277,9 @@ def _input_groups(
     if case.wind_speed == 0:
         remedy = "has no wind; choose a load case in wind with --case"
         reasons = dict.fromkeys(("wind", "turbulence", "rotor"), remedy)
+    if "motion" in (inputs or ()):
+        remedy = "has a prescribed motion, on which no load of the hull acts"
+        reasons |= dict.fromkeys(("elevation", "wave_force", "sea", "platform_force"), remedy)
     for group in inputs or ():
         if group in reasons:
             raise ModelError(
@@ -398,12 +404,13 @@ def _reductions(
 
 
 def _with_fairleads(
-    attached: Sequence[ConnectionPoint], point: OperatingPoint, moorings: bool
+    attached: Sequence[ConnectionPoint], result: LoadCaseResult, moorings: bool
 ) -> tuple[ConnectionPoint, ...]:
-    """Return the connection points, to which an FMU without moorings adds the fairleads."""
-    if moorings or point.system.mooring is None or point.mean.mooring is None:
+    """Return the connection points, to which a floater without moorings adds the fairleads."""
+    lines, state = result.point.system.mooring, result.point.mean.mooring
+    if moorings or result.model.moving_base or lines is None or state is None:
         return tuple(attached)
-    return (*attached, *ports.fairlead_points(point.system.mooring, point.mean.mooring))
+    return (*attached, *ports.fairlead_points(lines, state))
 
 
 def _state_space(
@@ -427,14 +434,14 @@ def _state_space(
     equations = reduction.equations
     system = point.system
     mean = point.mean
-    attached = _with_fairleads(attached, point, moorings)
+    attached = _with_fairleads(attached, result, moorings)
     if not moorings:
         system = replace(system, mooring=None)
 
     # A `Port` is an input of the FMU, and `acts` gives the inputs of `reduction` per unit of it.
     # The first ports are the wave elevations, which are passed on unchanged.
     inputs = [Port(name=name, unit="m", acts={name: 1.0}) for name in reduction.excitation]
-    inputs += loads
+    inputs += [*ports.base_ports(equations), *loads]
     inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
     if point.controlled is not None:
         inputs += ports.rotor_ports(system, mean, point.controlled.rotor)
@@ -443,8 +450,9 @@ def _state_space(
     )
 
     outputs = ports.kinematic_outputs(system, mean, point.structure, attached, equations.outputs)
-    levers = ports.lever_outputs(system, mean, point.structure, groups, attached)
-    outputs = join_outputs([outputs, *levers])
+    if not equations.moving_base:  # the moments of turning levers act on the hull alone
+        levers = ports.lever_outputs(system, mean, point.structure, groups, attached)
+        outputs = join_outputs([outputs, *levers])
     # All operating points share their states, which count from the mean position of `reference`.
     offset = mean.offset - reindex(reference.mean.offset, reference.system.dofs, system.dofs)
     space = ports.floater_space(reduction, inputs, outputs, offset)

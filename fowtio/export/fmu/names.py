@@ -50,6 +50,7 @@ _FORCES = {
     "wave_force": ("Wave.", "wave {} at the origin"),
     "platform_force": ("Platform.External", "external {} at the platform reference point"),
     "tower_force": ("Tower.Top", "external {} at the tower top"),
+    "turbine_force": ("Turbine.", "{} that the turbine exerts at the platform reference point"),
 }
 _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
@@ -110,15 +111,25 @@ def input_name(name: str) -> tuple[str, str]:
         return f"Wave.Elevation{name.removeprefix('elevation_')}", text
     if name in _INPUTS:
         return _INPUTS[name]
+    if name.startswith("base_"):  # it has the name of the floater's output
+        dof, _, quantity = name.removeprefix("base_").partition("_")
+        text = f"prescribed {dof} {quantity}".strip() + " of the platform"
+        return f"Platform.{dof.capitalize()}{quantity.capitalize()}", text
     stem, _, axis = name.rpartition("_")
     if stem in _FORCES:
-        prefix, text = _FORCES[stem]
-        load = f"force along {axis}" if len(axis) == 1 else f"moment about {axis[0]}"
-        return prefix + _AXES[axis], text.format(load)
+        return _load_name(name)
     if name.startswith("point_"):
         point = stem[len("point_") :]
         return f"Point.{point}.{_AXES[axis]}", f"external force at the point {point}"
     return name, name
+
+
+def _load_name(name: str) -> tuple[str, str]:
+    """Return the FMU's name and description for a component of one of the `_FORCES`."""
+    stem, _, axis = name.rpartition("_")
+    prefix, text = _FORCES[stem]
+    load = f"force along {axis}" if len(axis) == 1 else f"moment about {axis[0]}"
+    return prefix + _AXES[axis], text.format(load)
 
 
 def output_name(name: str) -> tuple[str, str, str]:
@@ -128,6 +139,8 @@ def output_name(name: str) -> tuple[str, str, str]:
     """
     if name in _SIGNALS:
         return *_SIGNALS[name], ""
+    if name.startswith("turbine_force_"):
+        return *_load_name(name), ""
     channel = definition(name)
     if channel.location is Location.POINT:
         return channel.fmu_name, f"{channel.label}, in global axes (channel {name})", name

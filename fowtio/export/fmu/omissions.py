@@ -40,7 +40,7 @@ def omission_alerts(
     gives the second-order forces of its elevation inputs. The trials of the FMU do not measure
     these omissions.
     """
-    if not has_waves(result.case):
+    if not (has_waves(result.case) or model.moving_base):
         yield from _still_water_alerts(model, result, groups)
     for severity, text in (
         *_in_waves(result, groups),
@@ -113,7 +113,7 @@ def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tupl
     forces = []
     if result.response.lines is not None:
         forces.append("the forces of the dynamic lines")
-    if point.system.drag.cutoff.any():
+    if point.system.drag.cutoff.any() and not result.model.moving_base:
         forces.append("the drag with a high-pass filter")
     forces += [f"the force {force.name!r}" for force in result.model.forces]
     if forces:

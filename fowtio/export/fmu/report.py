@@ -13,6 +13,8 @@ from fowtio.report.document import Document, Rows
 from fowtio.report.table import Table, columns
 from fowtio.results.tables import sea_label
 
+_COMPONENT = r"(Force|Moment)[XYZ]$|(?<=^Platform\.)(Surge|Sway|Heave|Roll|Pitch|Yaw)"
+
 
 def export_document(exported: Exported) -> Document:
     """Return the files, inputs and fits of an exported FMU, and the findings of its trials."""
@@ -115,7 +117,8 @@ def _fit_rows(exported: Exported) -> Iterator[tuple[str, str]]:
     bound = linearised.reduction_bound
     reduced = f", reduced; error bound {bound:.2g}" if bound else ""
     yield "states", ", ".join(str(space.order) for space in linearised.spaces) + reduced
-    radiation = linearised.reduction.radiation
+    if (radiation := linearised.reduction.radiation) is None:
+        return
     blocks = zip(radiation.blocks, radiation.orders, strict=True)
     yield "radiation", "; ".join(f"{' and '.join(b)}: {order} poles" for b, order in blocks)
     _, passive_damping = radiation.min_damping  # before and after passivity was enforced
@@ -129,8 +132,8 @@ def _fit_rows(exported: Exported) -> Iterator[tuple[str, str]]:
 
 
 def _short(names: Sequence[str]) -> str:
-    """Return the names of variables, with only the first and last component of each load."""
-    groups = groupby(names, key=lambda name: re.sub(r"(Force|Moment)[XYZ]$", "", name))
+    """Return the names of variables, with only the first and last component of each vector."""
+    groups = groupby(names, key=lambda name: re.sub(_COMPONENT, "", name))
     texts = []
     for _, (first, *others) in groups:
         texts.append(f"{first} ... {others[-1].split('.')[-1]}" if others else first)

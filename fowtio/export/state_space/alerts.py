@@ -100,6 +100,8 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
     """
     spectra = result.response.excitation
     terms = ["the nonlinear part of drag and mooring forces"]
+    if result.model.moving_base:
+        terms = ["products of the platform's rotations"]
     if waves:
         terms.append("waves above the frequency range of its check")
     if spectra.added_force is not None:

@@ -30,6 +30,8 @@ from fowtio.export.state_space.check import (
 from fowtio.export.state_space.fit import (
     SolvedCase,
     fitting_settings,
+    in_still_water,
+    on_moving_base,
     response_to,
     solved_case,
     with_resolved_loads,
@@ -50,12 +52,13 @@ from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs, channel_mean, join_outputs
 from model.state_space.cyclic_pitch import with_cyclic_pitch
 from model.state_space.equations import WINDS, LinearEquations
+from model.state_space.moving_base import HULL_LOADS, base_means
 from model.state_space.reduction import Reduction
 from model.system.response import Response
 from model.turbine.control.tangent import CONTROLS, SENSED
 from model.turbine.structure.kinematics import BLADE_CHANNELS
 
-EXTRA_INPUTS = (INDIVIDUAL_PITCH,)
+EXTRA_INPUTS = ("motion", INDIVIDUAL_PITCH)
 """The inputs that a state space has only on request."""
 
 
@@ -92,8 +95,9 @@ def state_space(
         Headings of the wave inputs [rad]; by default those of the seas. An empty list omits the
         waves.
     inputs : sequence of str
-        Further inputs. "individual_pitch" adds the cyclic blade pitch, with the tilt and yaw
-        moments of the rotor as outputs.
+        Further inputs. "motion" gives the turbine alone, with the platform's motion as inputs in
+        place of the waves, and with its loads on the hull as outputs. "individual_pitch" adds the
+        cyclic blade pitch, with the tilt and yaw moments of the rotor as outputs.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
 
@@ -130,6 +134,11 @@ def state_space(
     case = _load_case(model, case)
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
         case = replace(case, turbulence=None)
+    if "motion" in inputs:
+        if headings is not None and len(headings):
+            raise ModelError("waves do not act on a prescribed motion; omit the headings")
+        model, case = on_moving_base(model), in_still_water(case)
+        headings = ()
     settings = settings or model.settings
     operating_points = assemble_model(model, [case], fitting_settings(settings))
     operating_points = replace(operating_points, tangent_rotor=True)
@@ -193,7 +202,7 @@ def _fitted_model(
     point = result.point
     sea_headings = tuple(dict.fromkeys(sea.heading for sea in result.case.seas))
     headings = sea_headings if headings is None else tuple(map(float, headings))
-    if not (headings or point.wind_speed):
+    if not (headings or point.wind_speed or result.model.moving_base):
         raise ModelError(f"load case {result.case.name!r} has no wind, so it needs a wave input")
 
     # `columns` maps the name of each wave input to the index of its heading in the response. A
@@ -288,16 +297,17 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     inputs = winds | {name: CONTROLS[name] for name in loop.controls}
     control_loads = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
     loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *control_loads])
-    block = replace(reduction, equations=equations).connected(
-        inputs, loads, loop.rotor, loop.sensors
-    )
+    sensors = {**loop.sensors, **HULL_LOADS} if equations.moving_base else loop.sensors
+    block = replace(reduction, equations=equations).connected(inputs, loads, loop.rotor, sensors)
 
     # The signals are deviations from these means, which become the operating point.
-    channel_means = channel_mean(equations.outputs, result.response).copy()
-    channel_means[: len(point.outputs.names)] = result.statistics.select(point.outputs.names).mean
+    channel_means = channel_mean(equations.outputs, result.response)
+    run_means = result.statistics.select(point.outputs.names).mean
     means = {
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
         **dict(zip(equations.outputs.names, channel_means, strict=True)),
+        **dict(zip(_outputs(result).names, run_means, strict=True)),
+        **(base_means(equations) if equations.moving_base else {}),
         **dict.fromkeys(("wind", "relative_wind"), point.wind_speed),
         **loop.controls,
     }
@@ -306,6 +316,8 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     force_names = dict.fromkeys([*(force.name for force in forces), *result.response.forces])
     where = f"load case {result.case.name!r} at {point.wind_speed:g} m/s"
     text = f"Model of {where}: {loop.description}. Linearised forces: {'; '.join(force_names)}."
+    if equations.moving_base:
+        text = f"Turbine of {where} on a moving base: {loop.description}."
     title = f"Controller of {where}."
     controller = about_point(loop.controller, means, title) if loop.controller else None
     model = about_point(block, means, text)
@@ -338,12 +350,13 @@ def _reference(
     if loop.rotor is not None:
         # The rotor's inputs are the motions that it senses (`SENSED`), and then its controls.
         loads.append(equations.rotor_loads(omega)[..., len(SENSED) :])
+    loads.append(equations.base_loads(omega))
     _, per_load = equations.responses(omega)
     reference = per_load @ np.concatenate(loads, axis=2)
 
-    # `analyse` has solved these equations, unless the loop is open or it has penalty springs where
-    # these have rigid locks.
-    if loop.controller is None and not equations.system.constrained:
+    # `analyse` has solved these equations, unless the loop is open, the base moves, or it has
+    # penalty springs where these have rigid locks.
+    if loop.controller is None and not (equations.moving_base or equations.system.constrained):
         # `solved` is (frequencies, channels, wave headings and then wind inputs).
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :wave_count] = solved[..., columns[:wave_count]]

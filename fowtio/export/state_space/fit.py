@@ -11,6 +11,8 @@ from numpy.typing import ArrayLike
 
 from fowtio.analysis.analyse import point_response, solve_batch
 from fowtio.analysis.batches import Batch
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
 from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.cache import content_key, disk_cached
@@ -19,11 +21,13 @@ from fowtio.export.state_space.loops import with_closed_loop
 from fowtio.progress import log
 from model.dynamics.excitation import Excitation
 from model.dynamics.settings import Settings
+from model.environment.sea import SeaState
 from model.frequencies import Peak, narrow_peaks
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.loads.channels import ChannelResponse, LinearOutputs, channel_response
 from model.state_space.equations import LinearEquations, fitted_band, solved_equations
 from model.state_space.excitation import WaveForce, wave_loads
+from model.state_space.moving_base import turbine_outputs
 from model.state_space.reduction import Reduction, reduce_equations
 from model.system.response import Response
 
@@ -34,6 +38,24 @@ def fitting_settings(settings: Settings) -> Settings:
     return replace(
         settings, frequencies=(), frequency_low=None, frequency_high=None, frequency_count=count
     )
+
+
+def on_moving_base(model: Model) -> Model:
+    """Return a model for a prescribed motion of the platform.
+
+    Hull and moorings only give the mean heel at which its turbine is linearised. Raises ModelError
+    if the tower belongs to the hull.
+    """
+    if model.tower_in_subdyn:
+        raise ModelError(
+            "a prescribed motion needs the whole tower in ElastoDyn, but this deck has it in SubDyn"
+        )
+    return replace(model.with_hydro_loads(False), moving_base=True)
+
+
+def in_still_water(case: LoadCase) -> LoadCase:
+    """Return a load case without its waves."""
+    return replace(case, sea=SeaState(kind="still"), more_seas=())
 
 
 def with_resolved_loads(result: LoadCaseResult, *, members: bool = False) -> LoadCaseResult:
@@ -117,12 +139,15 @@ def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Respon
     """Return the linear equations and wave loads of a load case, for fitting a state space.
 
     `outputs` defines the channels. Every force is linearised as in `response`, which is that of
-    `result` or a similar solution at the same operating point.
+    `result` or a similar solution at the same operating point. A moving base keeps only the
+    channels of the turbine.
     """
+    moving_base = result.model.moving_base
+    outputs = turbine_outputs(outputs) if moving_base else outputs
     system = result.point.system
     system = replace(system, rotor=result.rotor.response) if result.rotor else system
     channels = channel_response(outputs, response)
-    equations = solved_equations(system, outputs, response)
+    equations = replace(solved_equations(system, outputs, response), moving_base=moving_base)
     waves = wave_loads(equations, response, channels.to_wave)
     return SolvedCase(result=result, equations=equations, waves=waves, channels=channels)
 

@@ -42,8 +42,11 @@ _AMPLITUDES = {
     "N": (1e4, 3.0),
     "N.m": (3e5, 4.0),
     "m/s": (0.05, 0.5),
+    "m/s2": (0.01, 0.0),
     "1/s": (1e-3, -0.5),
     "rad": (1e-3, 0.0),
+    "rad/s": (5e-4, -0.5),
+    "rad/s2": (1e-4, -1.0),
 }
 _TORQUE_SHARE = 0.01  # amplitude of the generator torque over its mean
 _MINOR = 0.2  # of the strongest response to an input: weaker ones are compared with this part
@@ -312,6 +315,9 @@ def _input_loads(
         else:  # the export has stated the error of this filter
             filtered = frequency_response(fit.a, fit.b[:, None], fit.c, omega)[..., 0]
             loads[name] = reindex(filtered, (*waves.names[:6], *fit.extra_load_names), names)
+
+    by_base = np.moveaxis(equations.base_loads(omega), -1, 0)
+    loads.update(zip(equations.base_inputs, by_base, strict=True))
 
     # Wind inputs, then blade pitch and generator torque.
     loads.update(zip(WINDS, np.moveaxis(equations.wind_loads(omega), -1, 0), strict=True))

@@ -238,6 +238,8 @@ def _case_inside(linearised: Linearised) -> tuple[LoadCase, str]:
 def _why_not_simulated(linearised: Linearised, case: LoadCase) -> str:
     """Return why the FMU cannot run the load case `case` by itself; empty if it can."""
     tables = linearised.tables
+    if "motion" in linearised.groups:
+        return "its hull is not inside"
     if tables.mooring is None and linearised.point.system.mooring is not None:
         return "its moorings are not inside"
     if tables.rotor is not None and not tables.controlled:
