@@ -1,0 +1,141 @@
+"""A prescribed motion of the platform: a record, or sinusoids."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import ClassVar
+
+import numpy as np
+
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.series.channels import WIND
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.series.record import PLATFORM, Record, RecordSetup, read_record
+from fowtio.formats.timeseries import TimeSeries
+from model.conventions import PLATFORM_DOFS, dof_unit
+from model.reuse import cached_property
+from model.timeseries.derivatives import with_derivatives
+
+LARGEST_ANGLE = 0.5  # rad; larger angles were probably meant in degrees
+_PERIODS = 10  # of the slowest sinusoid in a default duration
+
+
+@dataclass(frozen=True)
+class Oscillation:
+    """The motion amplitude × sin(2π t / period + phase) of one degree of freedom [m, rad, s]."""
+
+    dof: str
+    amplitude: float
+    period: float
+    phase: float = 0.0
+
+    def __post_init__(self) -> None:
+        if self.dof not in PLATFORM_DOFS:
+            raise ModelError(f"{self.dof!r} is no motion; expected {', '.join(PLATFORM_DOFS)}")
+        if not (0 < self.period < np.inf and np.isfinite([self.amplitude, self.phase]).all()):
+            raise ModelError(f"{self} needs a positive period, and a finite amplitude and phase")
+        if dof_unit(self.dof) == "rad" and abs(self.amplitude) > LARGEST_ANGLE:
+            raise ModelError(
+                f"the amplitude of {self.dof} is {self.amplitude:.3g} rad"
+                f" ({np.degrees(self.amplitude):.0f}°); expected at most {LARGEST_ANGLE} rad,"
+                " because the turbine is linear in its rotations"
+            )
+
+    def with_derivatives(self, time: np.ndarray) -> np.ndarray:
+        """Return displacement, velocity and acceleration (3, times) at times [s]."""
+        omega = 2 * np.pi / self.period
+        phasor = self.amplitude * np.exp(1j * (omega * time + self.phase))
+        return ((1j * omega) ** np.arange(3)[:, None] * phasor).imag
+
+
+@dataclass(frozen=True, eq=False)
+class PlatformMotion:
+    """A motion of the platform's reference point, on which the turbine's loads have no effect.
+
+    Attributes
+    ----------
+    source : str, Path, TimeSeries or sequence of Oscillation
+        A time series with some of PtfmSurge ... PtfmYaw, or oscillations about the mean position.
+        Any other motion stays in the mean position of the load case.
+    """
+
+    name: ClassVar[str] = "motion"
+    source: str | Path | TimeSeries | Sequence[Oscillation]
+
+    def __post_init__(self) -> None:
+        if not self.is_recorded and not (
+            isinstance(self.source, list | tuple)
+            and self.source
+            and all(isinstance(part, Oscillation) for part in self.source)
+        ):
+            raise ModelError(
+                f"the motion is {self.source!r}; expected a time series, its file, or a list such as"
+                ' [Oscillation("pitch", 0.035, 20.0)]'
+            )
+
+    @property
+    def is_recorded(self) -> bool:
+        """Whether the motion comes from a time series."""
+        return isinstance(self.source, str | Path | TimeSeries)
+
+    @property
+    def oscillations(self) -> tuple[Oscillation, ...]:
+        """The sinusoids; none for a time series."""
+        return () if isinstance(self.source, str | Path | TimeSeries) else tuple(self.source)
+
+    @cached_property
+    def series(self) -> TimeSeries | None:
+        """The time series as it was read; None for sinusoids."""
+        if isinstance(self.source, str | Path):
+            return read_timeseries(self.source)
+        return self.source if isinstance(self.source, TimeSeries) else None
+
+    @cached_property
+    def record(self) -> Record | None:
+        """Its motions and its wind in SI units; FormatError if it has no motion."""
+        if self.series is None:
+            return None
+        record = read_record(self.series, RecordSetup(), PLATFORM | {WIND: "m/s"})
+        if not PLATFORM.keys() & record.values.keys():
+            expected = f"at least one of the channels {', '.join(PLATFORM)}"
+            found = ", ".join(self.series.names[:8])
+            raise FormatError(self.series.source, expected=expected, found=found)
+        return record
+
+    @property
+    def dofs(self) -> list[str]:
+        """The motions that are prescribed."""
+        if self.record is None:
+            return list(dict.fromkeys(part.dof for part in self.oscillations))
+        channels = zip(PLATFORM_DOFS, PLATFORM, strict=True)
+        return [dof for dof, channel in channels if channel in self.record.values]
+
+    @property
+    def duration(self) -> float:
+        """The length of the time series, or some periods of the slowest sinusoid [s]."""
+        if self.record is None:
+            return _PERIODS * max(part.period for part in self.oscillations)
+        return float(np.ptp(self.record.time))
+
+    def at(self, time: np.ndarray, mean: Sequence[float]) -> np.ndarray:
+        """Return positions, velocities and accelerations (18, times) in the order of `BASE_INPUTS`.
+
+        `time` [s] counts from the start of a time series, and `mean` (6,) is the mean position.
+        Raises ModelError if the time series is too short.
+        """
+        motion = np.zeros((3, len(PLATFORM_DOFS), len(time)))
+        motion[0] = np.asarray(mean)[:, None]
+        for part in self.oscillations:
+            motion[:, PLATFORM_DOFS.index(part.dof)] += part.with_derivatives(time)
+        if (record := self.record) is not None:
+            if time[-1] > self.duration + record.step:
+                raise ModelError(
+                    f"{record.source} lasts {self.duration:g} s, but {time[-1]:g} s are to be"
+                    " simulated; shorten or omit the duration"
+                )
+            for k, channel in enumerate(PLATFORM):
+                if channel in record.values:
+                    motion[:, k] = with_derivatives(record.values[channel], record.step, time)
+        return motion.reshape(-1, len(time))
