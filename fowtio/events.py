@@ -1,4 +1,4 @@
-"""Events that begin at time zero: a release, a change of the wind, or a shutdown.
+"""Events that begin at time zero: a release, a change of the wind, a shutdown or a line failure.
 
 An event is one value, which `fowtio.simulate` and the runs of OpenFAST both take.
 """
@@ -6,6 +6,7 @@ An event is one value, which `fowtio.simulate` and the runs of OpenFAST both tak
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass, replace
+from numbers import Integral, Real
 from pathlib import Path
 from typing import ClassVar
 
@@ -32,6 +33,7 @@ NOT_FEATHERED = {*BLADE_CHANNELS} - {*ROOT_CHANNELS}
 """The channels that a shutdown lacks, because they do not follow the blade to feather."""
 _AFTERMATH = 200.0  # s after the last change of an input; it includes the first swing in surge
 _DECAY_PERIODS = 8
+_DRIFT = 600.0  # s at full scale after a line failure; the overshoot takes one to three minutes
 _LONGEST_DECAY = 3600.0  # s; an unmoored floater has no period of surge
 _LARGEST_ANGLE = 0.5  # rad; larger angles were probably meant in degrees
 
@@ -149,15 +151,33 @@ class UniformWind:
         return read_uniform_wind(Path(self.path))
 
 
+@dataclass(frozen=True)
+class LineFailure:
+    """The mooring line of the channel T[`line`] parts from the floater at a `time` [s].
+
+    Lines in series with it, such as the chain below a rope, are lost with it.
+    """
+
+    name: ClassVar[str] = "line_failure"
+    line: int
+    time: float = 0.0
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.line, Integral) or self.line < 1:
+            raise ModelError(f"the failing line is {self.line!r}; expected its number, from 1 on")
+        if not isinstance(self.time, Real) or not 0 <= self.time < np.inf:
+            raise ModelError(f"the line fails at {self.time!r} s; expected a time of 0 or more")
+
+
 WindEvent = OperatingGust | WindStep | UniformWind
-Event = Release | WindEvent | Shutdown
+Event = Release | WindEvent | Shutdown | LineFailure
 
 
 def wind_of(event: Event) -> WindEvent | None:
     """Return the change of the wind during an event; None if the wind stays as it is."""
     if isinstance(event, Shutdown):
         return OperatingGust(event.gust) if event.gust else None
-    return None if isinstance(event, Release) else event
+    return event if isinstance(event, WindEvent) else None
 
 
 def _steady_table(model: Model, case: LoadCase, time: np.ndarray) -> UniformWindTable:
@@ -201,7 +221,7 @@ def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadC
         if wind.hub_speed.min() <= 0 or wind.time[0] < 0:
             raise ModelError(f"{event.path}: expected positive wind speeds at times of 0 or more")
         case = replace(case, wind_speed=float(wind.hub_speed[0]), shear=float(wind.exponent[0]))
-    if not isinstance(event, Release) and (case.parked or not case.wind_speed):
+    if not isinstance(event, Release | LineFailure) and (case.parked or not case.wind_speed):
         raise ModelError(
             f"the turbine is parked in load case {case.name!r}; this event needs a load case with"
             " wind and an operating turbine"
@@ -210,11 +230,17 @@ def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadC
 
 
 def require_possible(event: Event, point: OperatingPoint) -> None:
-    """Raise ModelError unless the model has the motions or the controller that an event needs."""
+    """Raise ModelError unless the model has the motions, lines or controller that an event needs."""
     if isinstance(event, Release):
         for dof in event.offsets:
             if not _is_free(dof, point):
                 raise ModelError(f"{dof} cannot be released; add it to the DOFs of the study")
+    elif isinstance(event, LineFailure):
+        mooring = point.system.mooring
+        if mooring is None:
+            raise ModelError("no line can fail, because the model has no mooring lines")
+        if event.line > (count := len(mooring.line_names)):
+            raise ModelError(f"line {event.line} cannot fail; the moorings have lines 1 to {count}")
     elif point.controlled is None:
         raise ModelError(
             "this event needs a turbine with its controller; name one in ServoDyn's file or as the"
@@ -230,6 +256,8 @@ def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingP
     """Return a duration [s] that shows the response to an event."""
     if isinstance(event, Shutdown):
         return _AFTERMATH + event.delay
+    if isinstance(event, LineFailure):
+        return event.time + _DRIFT * model.time_scale
     if isinstance(event, Release):
         period = max(_natural_period(point, dof) for dof in event.offsets)
         return float(np.ceil(min(_DECAY_PERIODS * period, _LONGEST_DECAY)))

@@ -21,6 +21,9 @@ WIND_STEP = Annotated[float | None, option("event: lasting change of the wind sp
 SHUTDOWN = Annotated[
     float | None, option("event: loss of torque, and pitch to feather at this rate [deg/s]")
 ]
+FAIL_LINE = Annotated[
+    str | None, option("event: failure of the mooring line of this number, as 2, or 2@50 at 50 s")
+]
 
 
 def named_event(
@@ -29,6 +32,7 @@ def named_event(
     wind_step: float | None,
     shutdown: float | None,
     uniform_wind: Path | None,
+    fail_line: str | None,
 ) -> Event | None:
     """Return the event of the options, if there is one."""
     from fowtio import events
@@ -50,9 +54,24 @@ def named_event(
         requested.append(events.Shutdown(radians(shutdown)))
     if uniform_wind is not None:
         requested.append(events.UniformWind(uniform_wind))
+    if fail_line is not None:
+        requested.append(events.LineFailure(*_line_and_time(fail_line)))
     if len(requested) > 1:
         raise typer.BadParameter(f"give one event, not {' and '.join(e.name for e in requested)}")
     return requested[0] if requested else None
+
+
+def _line_and_time(text: str) -> tuple[int, float]:
+    """Return the number of the line and the time [s] of a text such as "2@50"."""
+    from fowtio.formats.text import is_number, number
+
+    line, has_time, time = text.replace(" ", "").partition("@")
+    if not line.isdecimal() or (has_time and not is_number(time)):
+        raise typer.BadParameter(
+            f"found {text!r}; expected the number of one line and any time in s, as 2 or 2@50",
+            param_hint="--fail-line",
+        )
+    return int(line), number(time) if has_time else 0.0
 
 
 def _offset(text: str) -> tuple[str, float]:

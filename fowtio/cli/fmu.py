@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.events import GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
+from fowtio.cli.events import FAIL_LINE, GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
 from fowtio.cli.options import (
     CASE,
     DECK_LIBRARIES,
@@ -50,7 +50,7 @@ def fmu(
         str,
         option(
             "comma-separated: elevation, wave_force, sea, wind, turbulence, rotor, "
-            "platform_force, tower_force, all"
+            "platform_force, tower_force, all; on request: line_failure"
         ),
     ] = "all",
     controller: Annotated[
@@ -109,7 +109,7 @@ def fmu(
     cls=in_groups(
         {
             "Conditions": "case seed elevation wind duration step",
-            "Events": "release gust wind_step shutdown",
+            "Events": "release gust wind_step shutdown fail_line",
             "FMU and controller": "inputs start discard controller library allow_deck_libraries",
         }
     ),
@@ -138,6 +138,7 @@ def simulate(
     gust: GUST = None,
     wind_step: WIND_STEP = None,
     shutdown: SHUTDOWN = None,
+    fail_line: FAIL_LINE = None,
     controller: Annotated[
         Path | None, option("input file of ROSCO (DISCON.IN), which then controls an FMU")
     ] = None,
@@ -178,7 +179,7 @@ def simulate(
         fmu_options = "controller inputs library allow_deck_libraries discard start"
         refuse_options(context, fmu_options, "it needs an FMU")
         uniform_wind = wind if wind and is_uniform_wind(wind) else None
-        event = named_event(release, gust, wind_step, shutdown, uniform_wind)
+        event = named_event(release, gust, wind_step, shutdown, uniform_wind, fail_line)
         if event is None:
             series_options = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
             return write_simulation_of(build(path), folder, case, seed, **series_options)
@@ -199,7 +200,7 @@ def simulate(
     from fowtio.validation.fmu.comparison import simulate_fmu
     from fowtio.validation.fmu.report import simulation_document, write_simulation
 
-    study_options = "case seed wind release gust wind_step shutdown"
+    study_options = "case seed wind release gust wind_step shutdown fail_line"
     refuse_options(
         context,
         study_options,

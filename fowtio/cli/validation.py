@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.events import GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
+from fowtio.cli.events import FAIL_LINE, GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
 from fowtio.cli.options import (
     CASE,
     DECK_LIBRARIES,
@@ -241,7 +241,7 @@ def calibrate(
     cls=in_groups(
         {
             "Runs": "case seeds duration transient clearance as_is input_only",
-            "Events": "release gust wind_step shutdown wind",
+            "Events": "release gust wind_step shutdown fail_line wind",
             "Programs": "program library allow_deck_libraries jobs",
         }
     ),
@@ -277,6 +277,7 @@ def openfast(
     gust: GUST = None,
     wind_step: WIND_STEP = None,
     shutdown: SHUTDOWN = None,
+    fail_line: FAIL_LINE = None,
     wind: Annotated[Path | None, option("event: uniform wind file of InflowWind")] = None,
     clearance: Annotated[
         float, typer.Option(min=10, help="width of the wind field on each side of the rotor [m]")
@@ -335,7 +336,7 @@ def openfast(
     from fowtio.study.study_file import load
 
     folder = output_folder(out, f"{path.stem}_openfast")
-    event = named_event(release, gust, wind_step, shutdown, wind)
+    event = named_event(release, gust, wind_step, shutdown, wind, fail_line)
     if release:
         refuse_options(context, "transient", "a release begins with the run")
     if transient is None and event is not None:

@@ -17,7 +17,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint
 from fowtio.atomic import path_inside, remove_file, safe_name, write_file
 from fowtio.errors import ModelError
-from fowtio.events import FEATHER, Event, Release, Shutdown
+from fowtio.events import FEATHER, Event, LineFailure, Release, Shutdown
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.layouts import (
@@ -41,6 +41,7 @@ from fowtio.openfast.angles import wrapped_degrees
 from fowtio.openfast.controller import ControllerChoice
 from fowtio.openfast.convert_floater import tension_outputs, without_outputs
 from fowtio.openfast.forms import FORMS
+from fowtio.openfast.line_failure import moordyn_with_failure
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import GRID_POINTS, WIND_STEP, turbsim_input
 from fowtio.openfast.waves import RunWaves
@@ -245,7 +246,11 @@ def write_input(
         text = _changed(source, module_values, folder, _LAYOUTS.get(name, ""))
         text = set_channels(text, channels[name]) if name in channels else text
         values[name] = _write(folder, f"{name.removesuffix('File')}.dat", text)
-    values |= _recorded_tensions(primary, folder)
+    if isinstance(run.event, LineFailure):
+        text = moordyn_with_failure(primary, point, run.event, run.transient, folder)
+        values["MooringFile"] = _write(folder, "Mooring.dat", text)
+    else:
+        values |= _recorded_tensions(primary, folder)
     if run.intensity:
         _write_wind(run, deck, folder)
     _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))

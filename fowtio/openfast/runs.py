@@ -587,6 +587,8 @@ def _remedy(log: str) -> str:
             "The controller's input file may belong to another version of ROSCO. It is converted "
             "for ROSCO 2.10, which make openfast installs; name another version with --library."
         )
+    if "Detached line" in log and "NaN" in log:
+        return "The loose end of the failed line has made MoorDyn unstable. Lower dtM in its file."
     if "Grid too small in Y" in " ".join(log.split()):
         return "The rotor left the wind field sideways. Increase --clearance."
     if "Tower strike" in " ".join(log.split()):

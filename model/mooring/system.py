@@ -154,13 +154,15 @@ def mooring_forces(
     offset: ArrayLike,
     near: MooringForces | None = None,
     imbalance: float = _ROUNDING,
+    start: NDArray | None = None,
 ) -> MooringForces:
     """Return forces and tensions at offsets (..., dofs), without the costly derivatives.
 
-    The search for the connect points starts from those of `near`. It ends when the force on them
-    is below `imbalance`, which is relative to the largest tension and must be below 1e-6.
+    The search for the connect points starts from those of `near`, or else from the positions
+    `start`. It ends when the force on them is below `imbalance`, which is relative to the largest
+    tension and must be below 1e-6.
     """
-    start = near.point_position if near else None
+    start = near.point_position if near else start
     forces, *_ = _solve_network(system, offset, start, near, imbalance)
     return forces
 

@@ -5,16 +5,15 @@ Theory: docs/how-to/load_cases.md#a-broken-line
 
 from __future__ import annotations
 
-from collections.abc import Set
 from dataclasses import replace
 
 import numpy as np
-import scipy
 
 from model.conventions import PLATFORM_DOFS, attitude
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.equilibrium import HORIZONTAL, drift
 from model.dynamics.force import ConstantMatrices
+from model.mooring.connections import connectors_of_degree, end_points, holding_lines, in_series
 from model.mooring.network import MooringSystem
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state, point_axes
@@ -31,7 +30,7 @@ def power_cables(system: MooringSystem) -> np.ndarray:
     """
     is_cable = system.cables | np.isin(system.line_names, system.cable_names)
     if is_cable.any():
-        for series in _in_series(system, np.arange(len(is_cable))):
+        for series in in_series(system, np.arange(len(is_cable))):
             is_cable[series] = is_cable[series].all()
     return is_cable & ~is_cable.all()
 
@@ -45,15 +44,17 @@ def line_failures(system: MooringSystem) -> list[tuple[np.ndarray, np.ndarray]]:
     """
     moorings = np.flatnonzero(~power_cables(system))
     # `holding` lines join the floater to an anchor. `ballast` lines only hang from the floater.
-    holding = _holding(system, moorings)
-    ballast = np.setdiff1d(_holding(system, moorings, kinds={"vessel"}), holding)
-    is_dead_end = _connectors_of_degree(system, holding, count=1)
+    holding = holding_lines(system, moorings)
+    ballast = np.setdiff1d(holding_lines(system, moorings, kinds={"vessel"}), holding)
+    is_dead_end = connectors_of_degree(system, holding, count=1)
 
     failures = []
-    for broken in _in_series(system, holding):
-        if is_dead_end[_ends(system, broken)].any():  # the pendant of a clump weight is not removed
+    for broken in in_series(system, holding):
+        if is_dead_end[
+            end_points(system, broken)
+        ].any():  # the pendant of a clump weight is not removed
             continue
-        remaining = _holding(system, np.setdiff1d(holding, broken))
+        remaining = holding_lines(system, np.setdiff1d(holding, broken))
         if len(remaining):
             remaining = np.union1d(remaining, ballast)
         failures.append((broken, remaining))
@@ -111,52 +112,3 @@ def seen_from(system: MooringSystem, offset: np.ndarray) -> MooringSystem:
         point_axis=axis @ axes,
         bathymetry=system.bathymetry and system.bathymetry.seen_from(surge, sway, yaw),
     )
-
-
-def _ends(system: MooringSystem, lines: np.ndarray) -> np.ndarray:
-    """Return the points (2, lines) at the ends of lines; a free body counts as its first point."""
-    return system.owner[system.ends[lines].T]
-
-
-def _in_series(system: MooringSystem, lines: np.ndarray) -> list[np.ndarray]:
-    """Return the groups of lines that follow each other without a branch."""
-    return _connected_lines(system, lines, _connectors_of_degree(system, lines, 2))
-
-
-def _connected_lines(
-    system: MooringSystem, lines: np.ndarray, joins: np.ndarray
-) -> list[np.ndarray]:
-    """Split the indices `lines` into groups that are connected through certain points.
-
-    The mask `joins` (points,) marks the points that connect the lines which end there.
-    """
-    # The vertices of the graph are the lines, then the points. An edge ties a line to a marked end.
-    ends = _ends(system, lines)
-    count = len(lines)
-    side, line = np.nonzero(joins[ends])
-    size = count + len(joins)
-    graph = scipy.sparse.coo_array(
-        (np.ones(len(line)), (line, count + ends[side, line])), shape=(size, size)
-    )
-    _, vertex_labels = scipy.sparse.csgraph.connected_components(graph, directed=False)
-    labels = vertex_labels[:count]
-    return [lines[labels == label] for label in dict.fromkeys(labels)]
-
-
-def _connectors_of_degree(system: MooringSystem, lines: np.ndarray, count: int) -> np.ndarray:
-    """Return which points (points,) are connect points at which `count` of these lines end."""
-    degree = np.bincount(_ends(system, lines).ravel(), minlength=len(system.point_names))
-    return (np.array(system.point_kind) == "connect") & (degree == count)
-
-
-def _holding(
-    system: MooringSystem, lines: np.ndarray, kinds: Set[str] = frozenset({"fixed", "vessel"})
-) -> np.ndarray:
-    """Return the `lines` that belong to a leg with points of all the `kinds`.
-
-    By default these are the lines that join the floater to an anchor.
-    """
-    kind = np.array(system.point_kind)
-    legs = _connected_lines(system, lines, kind == "connect")
-    holding_legs = [leg for leg in legs if kinds <= set(kind[_ends(system, leg)].ravel())]
-    return np.sort(np.concatenate([lines[:0], *holding_legs]))

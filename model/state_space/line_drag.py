@@ -12,10 +12,15 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
+from model.conventions import point_motion
 from model.frequencies import integration_weights
 from model.mooring.dynamic import nonlinear_variance_factor
+from model.mooring.spans import solve_spans
+from model.mooring.system import MooringForces, MooringSystem
 from model.state_space.state_space import StateSpace
 
+DYNAMIC_FORCES = tuple(f"dynamic_line_force_{k}" for k in range(1, 7))
+"""Outputs: the six forces that the dynamics of the lines exert on the platform."""
 HIGH_PASS = 0.1  # rad/s at full scale, between the surge mode of a catenary mooring and the waves
 _REFERENCE = 1.5 * np.sqrt(np.pi / 2)  # E[A³] / E[A²] of Rayleigh amplitudes, over σ
 
@@ -98,6 +103,35 @@ class LineDrag:
             initial=np.pad(space.initial, ((0, added), (0, 0))),
             shared=np.pad(space.shared, ((0, 0), (0, added))),
         )
+
+
+def with_dynamic_forces(
+    space: StateSpace, lines: LineDrag | None, mooring: MooringSystem, state: MooringForces
+) -> StateSpace:
+    """Append the `DYNAMIC_FORCES`, which are zero without dynamic `lines`.
+
+    The fit of the state space does not separate them from other forces. They are therefore taken
+    as the dynamic part of each tension on the floater, along its line in the mean `state`. The
+    state space must have the outputs of `LineDrag.filtered` and `MooringTable.with_linear_loads`.
+    """
+    forces = np.zeros((6, space.order))
+    if lines is not None:
+        row = dict(zip(space.outputs, space.c, strict=True))
+        end_forces = solve_spans(mooring, state.point_position).force
+        for line, end in np.argwhere(np.isin(mooring.ends, mooring.points["vessel"])):
+            name = f"{('T_a', 'T')[end]}[{line + 1}]"
+            dynamic = row[name] - row[f"{name}_surplus"] - row[f"linearised_{name}"]
+            pull = end_forces[line, end] / (np.linalg.norm(end_forces[line, end]) or 1.0)
+            arm = state.point_position[mooring.ends[line, end]] - state.offset[:3]
+            forces += np.outer(pull @ point_motion(arm), dynamic)
+    return replace(
+        space,
+        c=np.vstack([space.c, forces]),
+        d=np.pad(space.d, ((0, 6), (0, 0))),
+        mean=np.pad(space.mean, (0, 6)),
+        outputs=(*space.outputs, *DYNAMIC_FORCES),
+        output_units=(*space.output_units, *["N"] * 3, *["N m"] * 3),
+    )
 
 
 def line_drag(

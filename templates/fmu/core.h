@@ -53,6 +53,7 @@ typedef struct {
     double *column;
     double sensed[SENSORS], rate[EXTRAS];
     fw_rotor_flow flow;
+    double *leg_rate; /* of the states of the legs */
 } fw_moment;
 
 typedef struct {
@@ -75,6 +76,7 @@ typedef struct {
     double *work, *shared, *from, *to, *ramp;  /* of the size of the states, the shared states, the inputs twice, and the columns */
     double *water;                             /* wave velocities in a directional derivative */
     double *drift_signal;                      /* the filtered elevations whose products are the slow drift */
+    double *leg_start;                         /* the states of the legs at the start of a part */
     double *zero;                              /* columns */
 } fw_model;
 
@@ -107,6 +109,8 @@ static int fw_build(fw_model *m, const char *resources, const char *token)
     m->row = fw_doubles(m, (size_t)d->rows), m->work = fw_doubles(m, states), m->shared = fw_doubles(m, (size_t)d->shared);
     m->water = fw_doubles(m, 2 * (size_t)d->drag.elements);
     m->drift_signal = fw_doubles(m, (size_t)d->drift.signals);
+    m->now.leg_rate = fw_doubles(m, (size_t)d->legs.states), m->end.leg_rate = fw_doubles(m, (size_t)d->legs.states);
+    m->leg_start = fw_doubles(m, (size_t)d->legs.states);
     m->from = fw_doubles(m, inputs), m->to = fw_doubles(m, inputs);
     return !m->file.problem[0];
 }
@@ -492,6 +496,26 @@ static void fw_add_mooring(const fw_model *m, fw_moment *p)
     for (i = 0; i < 6; i++) p->column[m->d.mooring.column[i]] += force[i] - p->sensed[SENSED_SPRING + i];
 }
 
+static int fw_has_failure(const fw_model *m, const fw_moment *p) { return fw_any_line_failed(&m->d.legs, p->column); }
+
+static double *fw_leg_states(const fw_model *m) { return m->state + fw_states(m) - (size_t)m->d.legs.states; }
+
+static fw_leg_inputs fw_legs_at(const fw_model *m, const fw_moment *p)
+{
+    return fw_inputs_of_legs(&m->d.legs, p->sensed + SENSED_POSITION, p->sensed + SENSED_DRAG, p->column, fw_leg_states(m));
+}
+
+/* The modes of the legs run from the start. After a failure, the legs replace all that the linear systems have of the moorings. */
+static void fw_add_legs(const fw_model *m, fw_moment *p)
+{
+    const fw_leg_inputs in = fw_legs_at(m, p);
+    double force[6];
+    int i;
+    fw_leg_forces(&m->d.legs, &in, force, p->leg_rate);
+    for (i = 0; i < 6 && fw_has_failure(m, p); i++)
+        p->column[m->d.mooring.column[i]] += force[i] - p->sensed[SENSED_SPRING + i] - fw_modal_row(m, m->d.legs.dynamic_row[i]);
+}
+
 /* Number of the force components whose arms turn; none if the settings have made the floater linear. */
 static int fw_turning_forces(const fw_model *m)
 {
@@ -534,13 +558,14 @@ static void fw_react(const fw_model *m, fw_moment *p)
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
     fw_add_drag(m, p->sensed + SENSED_DRAG, m->signal + m->d.columns, 1.0, p->column);
-    if (fw_mooring_is_nonlinear(m)) fw_add_mooring(m, p);
+    if (fw_mooring_is_nonlinear(m) && !fw_has_failure(m, p)) fw_add_mooring(m, p);
+    if (m->d.legs.states || fw_has_failure(m, p)) fw_add_legs(m, p);
 }
 
 /* Number of the sensed rows that have an effect. */
 static int fw_sensors(const fw_model *m)
 {
-    if (fw_mooring_is_nonlinear(m)) return SENSORS;
+    if (fw_mooring_is_nonlinear(m) || m->d.legs.count) return SENSORS;
     if (fw_drag_is_quadratic(m)) return SENSED_POSITION;
     return m->d.has_rotor ? SENSED_DRAG : 0;
 }
@@ -634,9 +659,11 @@ static void fw_part(fw_model *m, double t)
     fw_hold(m, start->column);
     fw_sense(m, end->sensed);
     for (i = 0; i < EXTRAS; i++) extra[i] = fw_extra(m, i), end->rate[i] = start->rate[i];
+    for (i = 0; i < m->d.legs.states; i++) m->leg_start[i] = fw_leg_states(m)[i], end->leg_rate[i] = start->leg_rate[i];
     for (pass = 0; pass <= fw_coupled(m); pass++) {
         if (pass) fw_correct_sensed(m, start, end);
         for (i = 0; i < EXTRAS; i++) fw_set_extra(m, i, extra[i] + 0.5 * h * (start->rate[i] + end->rate[i]));
+        for (i = 0; i < m->d.legs.states; i++) fw_leg_states(m)[i] = m->leg_start[i] + 0.5 * h * (start->leg_rate[i] + end->leg_rate[i]);
         fw_gather(m, t + h, m->to, end);
         fw_react(m, end);
     }
@@ -644,15 +671,20 @@ static void fw_part(fw_model *m, double t)
     fw_follow_wind(m);
 }
 
+static int fw_is_discrete(const fw_model *m, int input)
+{
+    return m->d.variables.input_role[input] == INPUT_MODE || m->d.variables.input_role[input] == INPUT_FAILURE;
+}
+
 /* Let the mode and its commands keep their last values to the end of a step in which the mode changes. On their way to the new
-   values, they would command what nobody has asked for. */
+   values, they would command what nobody has asked for. A line fails at the end of the step too. */
 static void fw_hold_commands(fw_model *m)
 {
     const fw_variables *v = &m->d.variables;
     int switches = 0, i;
     for (i = 0; i < v->inputs; i++) switches |= v->input_role[i] == INPUT_MODE && m->input[i] != m->previous[i];
-    for (i = 0; i < v->inputs && switches; i++)
-        if (v->input_role[i] == INPUT_MODE || v->input_role[i] == INPUT_COMMAND) m->to[i] = m->previous[i];
+    for (i = 0; i < v->inputs; i++)
+        if (fw_is_discrete(m, i) || (switches && v->input_role[i] == INPUT_COMMAND)) m->to[i] = m->previous[i];
 }
 
 /* Advance by h: inputs are held, or follow their slopes, or (interpolation 1) go from their last values to the present ones. */
@@ -790,6 +822,10 @@ static const char *fw_motion_outside(fw_model *m)
     if (FW_PEAK_FACTOR * sqrt(fw_rotation_variance(m, 0) + fw_rotation_variance(m, 1)) > r->reach[3]
         || FW_PEAK_FACTOR * sqrt(fw_rotation_variance(m, 2)) > r->reach[5])
         return "Loads can be wrong by tens of per cent, because the standard deviation of heel or yaw exceeds 4 deg; use fowtio simulate.";
+    if (fw_has_failure(m, &m->now)) {
+        const fw_leg_inputs in = fw_legs_at(m, &m->now);
+        return fw_legs_outside(&m->d.legs, &in);
+    }
     for (k = 0; k < 2; k++) {
         if (!fw_mooring_is_nonlinear(m)) {
             if (fabs(fw_row(m, r->deviation[k])) > r->reach[k])
@@ -915,6 +951,11 @@ static double fw_output(fw_model *m, int row)
     const fw_mooring *t = &m->d.mooring;
     double value = fw_linear_output(m, row);
     int k;
+    for (k = 0; k < t->outputs && fw_has_failure(m, &m->now); k++)
+        if (t->row[k] == row) {
+            const fw_leg_inputs in = fw_legs_at(m, &m->now);
+            return fw_leg_output(&m->d.legs, &in, k);
+        }
     for (k = 0; k < t->outputs && fw_mooring_is_nonlinear(m); k++)
         if (t->row[k] == row) value += fw_mooring_load(t, m->now.sensed + SENSED_POSITION, 6 + k) - fw_row(m, t->linear_row[6 + k]);
     for (k = 0; k < fw_lines_with_drag(m); k++)
@@ -937,6 +978,7 @@ static void fw_derivatives(fw_model *m, double *out)
     }
     for (k = 0; k < EXTRAS; k++)
         if (m->d.extra[k] >= 0) out[m->d.modes + (size_t)m->d.extra[k]] = now->rate[k];
+    memcpy(out + fw_states(m) - (size_t)m->d.legs.states, now->leg_rate, (size_t)m->d.legs.states * sizeof *out);
 }
 
 /* Directional derivatives of a linear model: what small changes of states and inputs do to the state derivatives and outputs. */

@@ -347,7 +347,7 @@ fmi2Status FN(fmi2SetRealInputDerivatives)(fmi2Component c, const fmi2ValueRefer
     if (n && (!vr || !order || !value)) return fmi2Error;
     for (i = 0; i < n; i++)
         if (fw_kind(s, vr[i]) != V_INPUT || order[i] != 1 || !isfinite(value[i])
-            || (s->model.d.variables.input_role[fw_position(s, vr[i])] == INPUT_MODE && value[i] != 0.0)) {
+            || (fw_is_discrete(&s->model, fw_position(s, vr[i])) && value[i] != 0.0)) {
             fw_error(s, "Value reference %u: a finite first derivative of a continuous input is needed.", vr[i]);
             return fmi2Error;
         }

@@ -239,6 +239,8 @@ static int fw_may_set(fw_instance *s, uint32_t vr, double value)
         fw_error(s, "The value %g for value reference %lu lies outside %g to %g.", value, (unsigned long)vr, v->low[k], v->high[k]);
     else if (kind == V_INPUT && v->input_role[k] == INPUT_MODE && !(value >= 0.0 && value < MODES && value == floor(value)))
         fw_error(s, "Generator.CommandMode cannot be %g; expected 0 (controller), 1 (torque), 2 (set-point) or 3 (forced power).", value);
+    else if (kind == V_INPUT && v->input_role[k] == INPUT_FAILURE && value != 0.0 && value != 1.0)
+        fw_error(s, "Mooring.Failed cannot be %g; expected 0 (the line holds) or 1 (it has failed).", value);
     else return 1;
     return 0;
 }

@@ -4,6 +4,7 @@
 
 #include "controller.h"
 #include "drag.h"
+#include "legs.h"
 #include "modal.h"
 #include "mooring.h"
 #include "sea.h"
@@ -11,7 +12,7 @@
 #define FW_MAX_POINTS 1000
 
 enum { V_TIME, V_INPUT, V_PARAMETER, V_INTEGER, V_CONSTANT, V_OUTPUT, V_STATE, V_DERIVATIVE, V_KINDS };
-enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ELEVATION, INPUT_MODE, INPUT_COMMAND, INPUT_ROLES };
+enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ELEVATION, INPUT_MODE, INPUT_COMMAND, INPUT_FAILURE, INPUT_ROLES };
 /* Rows that the nonlinear parts read within a step. They have no direct term. */
 enum {
     SENSED_WIND, SENSED_VELOCITY, SENSED_PITCH_RATE, SENSED_SLIP,
@@ -85,6 +86,7 @@ typedef struct {
     fw_drift drift;
     fw_levers levers;
     fw_mooring mooring;
+    fw_legs legs;
     fw_line_drag line_drag;
     fw_periodic periodic;
     fw_rotor rotor;
@@ -111,7 +113,7 @@ static void fw_load_points(fw_file *f, fw_data *d)
         d->modes += (size_t)d->point[k].states;
     }
     d->sensor = fw_indices(f, "sensor", SENSORS, -1, d->rows);
-    d->extras = (size_t)fw_index(f, "extras", 0, EXTRAS + 1);
+    d->extras = (size_t)fw_index(f, "extras", 0, EXTRAS + LEG_STATES * FW_MAX_LEGS + 1);
     d->extra = fw_indices(f, "extra", EXTRAS, -1, (int)d->extras);
     d->linear = fw_index(f, "linear", 0, d->points == 1 && !d->extras ? 2 : 1);
 }
@@ -229,6 +231,7 @@ static int fw_load(fw_file *f, fw_data *d)
     if (fw_find_record(f, "drift.form")) fw_load_drift(f, d, &d->drift);
     if (fw_find_record(f, "lever.row")) fw_load_levers(f, d, &d->levers);
     if (fw_find_record(f, "mooring.table")) fw_load_mooring(f, d->columns, d->rows, &d->mooring);
+    if (fw_find_record(f, "legs.intact")) fw_load_legs(f, d->columns, d->rows, (int)d->extras, &d->mooring, &d->legs);
     if (fw_find_record(f, "line_drag.growth")) fw_load_line_drag(f, d, &d->line_drag);
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);
     d->has_rotor = fw_find_record(f, "rotor.column") != NULL;

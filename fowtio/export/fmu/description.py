@@ -15,6 +15,7 @@ from fowtio.export.fmu.names import (
     COMMAND_MODES,
     COMMANDS,
     DISPLAY,
+    LINE_FAILURE,
     MEASURED_WIND,
     NOMINAL,
     STATUS,
@@ -189,7 +190,7 @@ class Description:
     @property
     def linear(self) -> bool:
         """Whether the FMU is a linear system with constant matrices, but for drag and moorings."""
-        return len(self.points) == 1 and not self.extra_states
+        return len(self.points) == 1 and not self.extra_states and self.tables.legs is None
 
     @cached_property
     def token(self) -> str:
@@ -260,6 +261,8 @@ def describe(
         fmu_inputs.append(MEASURED_WIND)
     if tables.controlled:
         fmu_inputs += COMMANDS
+    if tables.legs is not None:
+        fmu_inputs += tables.legs.inputs
 
     # Every state space gets columns and rows for the signals that the FMU computes itself.
     signals = _signals(spaces[case_index], tables)
@@ -299,7 +302,7 @@ def describe(
 
 
 def _extra_states(scheduled: bool, tables: FmuTables) -> tuple[str, ...]:
-    """Names of the states after the modes: slow wind, filter of the measured wind, rotor, wake.
+    """Names of the states after the modes: slow wind, filter of measured wind, rotor, wake, legs.
 
     A `scheduled` FMU has several operating points, between which the slow wind interpolates.
     """
@@ -310,6 +313,7 @@ def _extra_states(scheduled: bool, tables: FmuTables) -> tuple[str, ...]:
         ("RotorSpeed",): has_rotor,
         ("Azimuth",): has_rotor or tables.periodic is not None,
         ("Wake1", "Wake2"): tables.rotor is not None and tables.rotor.wake is not None,
+        tuple(tables.legs.states if tables.legs else ()): True,  # the runtime expects them last
     }
     return tuple(name for names, exists in present.items() if exists for name in names)
 
@@ -359,6 +363,8 @@ def _signals(space: StateSpace, tables: FmuTables) -> list[_Signal]:
         added += [_Signal(name, unit, output=name) for name, unit in units.items()]
     if tables.controlled:
         added += [_Signal(name, unit) for name, unit in COMMANDS.items()]
+    if tables.legs is not None:
+        added += [_Signal(name, "1") for name in tables.legs.inputs]
     return added
 
 
@@ -409,7 +415,8 @@ def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
     for k, column in enumerate(fmu_inputs):
         name, text = input_name(column)
         index = space.inputs.index(column)
-        is_mode = column == COMMAND_MODE
+        highest = len(COMMAND_MODES) - 1 if column == COMMAND_MODE else None
+        highest = 1 if column.startswith(LINE_FAILURE) else highest
         variables.append(
             FmuVariable(
                 name=name,
@@ -418,9 +425,9 @@ def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
                 unit=si_unit(space.input_units[index]),
                 description=text,
                 start=float(space.start[index]),
-                low=0 if is_mode else None,
-                high=len(COMMAND_MODES) - 1 if is_mode else None,
-                discrete=is_mode,
+                low=None if highest is None else 0,
+                high=highest,
+                discrete=highest is not None,
             )
         )
     return variables
@@ -489,8 +496,9 @@ def _states(
     names = [f"x[{k + 1}]" for k in range(len(modal_b))] + [f"State.{name}" for name in extra]
 
     extra_units = {"RotorSpeed": "rad/s", "Azimuth": "rad"}
+    extra_units |= tables.legs.states if tables.legs else {}
     unit = ["1"] * len(modal_b) + [extra_units.get(name, "m/s") for name in extra]
-    rates = {"m/s": "m/s2", "rad/s": "rad/s2", "rad": "rad/s", "1": "1/s"}
+    rates = {"m/s": "m/s2", "rad/s": "rad/s2", "rad": "rad/s", "1": "1/s", "N": "N/s"}
     states = [
         FmuVariable(name=n, kind="state", index=k, unit=unit[k], description=f"state {k + 1}")
         for k, n in enumerate(names)

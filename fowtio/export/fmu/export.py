@@ -45,6 +45,7 @@ from fowtio.study.study_file import load
 from model.describe import brief_repr
 from model.froude import frequency_factor
 from model.state_space.equations import WINDS
+from model.state_space.line_drag import DYNAMIC_FORCES
 from model.state_space.mooring_table import COORDINATES
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
 from model.state_space.wave_flow import flow_output_names
@@ -148,6 +149,7 @@ def export_fmu(
     inputs : sequence of str, optional
         Groups of inputs: "elevation", "wave_force", "sea", "wind", "turbulence", "rotor",
         "platform_force" and "tower_force". The default is all that the load case can have.
+        "line_failure" adds the inputs Mooring.Failed[k] to these, or to the default.
     controller : str
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.
@@ -407,6 +409,7 @@ def _describe(linearised: Linearised, path: Path, model_exchange: bool) -> Descr
             *DRAG_VELOCITIES,
             *SENSED_ROWS,
             *COORDINATES,
+            *DYNAMIC_FORCES,
             *(tables.mooring.linear_names if tables.mooring else ()),
             *(tables.drift.names if tables.drift else ()),
             *CYCLIC_ROWS,

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.export.fmu.names import COMMANDS, MEASURED_WIND, STATUS
+from fowtio.export.fmu.names import COMMANDS, LINE_FAILURE, MEASURED_WIND, STATUS
 from fowtio.export.fmu.tables import FmuTables
 from model.state_space.equations import WINDS
 from model.state_space.ports import WAVE_FORCES
@@ -52,6 +52,10 @@ def direct_outputs(
     direct[np.isin(rows, STATUS)] = [
         _is_wave(name) or name in (*WINDS, MEASURED_WIND, "blade_pitch") for name in inputs
     ]
+    if tables.legs is not None and tables.mooring is not None:
+        # The first failure replaces the model of all lines, which has a range of its own.
+        of_lines = np.isin(rows, (*tables.mooring.outputs, STATUS))
+        direct |= np.outer(of_lines, np.isin(inputs, tables.legs.inputs))
     return direct
 
 
@@ -64,6 +68,8 @@ def _changed_by(column: str, tables: FmuTables) -> Iterator[str]:
     yield column
     if re.fullmatch(r"(point_\w+|tower_force|platform_force)_[xyz]", column):
         yield from WAVE_FORCES[3:]  # the moment of a lever arm that has turned
+    if column.startswith(LINE_FAILURE):
+        yield from WAVE_FORCES
     if _is_wave(column):  # supplied waves end the internal sea, and bring their own drag and drift
         if tables.sea is not None:
             yield from (*tables.sea.columns, "sea_elevation")

@@ -22,6 +22,7 @@ from fowtio.export.fmu.build_tables import (
     with_sea_headings,
 )
 from fowtio.export.fmu.description import EXTRA_GROUPS, GROUPS
+from fowtio.export.fmu.line_failure import leg_tables, require_lines
 from fowtio.export.fmu.omissions import has_drift_forces, has_waves
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.export.fmu.wind_speeds import cases_at_wind_speeds
@@ -48,6 +49,7 @@ from model.state_space.exciting_drag import (
     growth_ports,
     with_exciting_drag,
 )
+from model.state_space.line_drag import with_dynamic_forces
 from model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
 from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace, reduce_balanced
@@ -157,6 +159,8 @@ def linearise(
     groups = _input_groups(operating_points.point_of(case), case, inputs, controller)
     if not (groups or attached or not moorings):
         raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
+    if "line_failure" in groups:
+        require_lines(operating_points.model, moorings)
     headings = tuple(headings) or (case.sea.heading,)
     check_headings(operating_points.model.hydro, headings)
     if lead_time is not None:
@@ -202,6 +206,8 @@ def linearise(
         controller=controller,
         dynamic_lines=dynamic_lines,
     )
+    if "line_failure" in groups:
+        tables = replace(tables, legs=leg_tables(operating_points.model, point))
 
     # Assemble the state spaces, with inputs for the loads of these tables.
     loads = load_columns(tables, reductions[case_index].equations)
@@ -485,8 +491,10 @@ def _with_moorings(
         return space.fed_back(WAVE_FORCES, DEVIATIONS, restoring.stiffness - levers)
 
     # The nonlinear drag of dynamic lines needs the high-pass filtered tensions as further outputs.
-    space = tables.line_drag[k].filtered(space) if tables.line_drag else space
-    return tables.mooring.with_linear_loads(space, static_state.offset, restoring)
+    lines = tables.line_drag[k] if tables.line_drag else None
+    space = lines.filtered(space) if lines else space
+    space = tables.mooring.with_linear_loads(space, static_state.offset, restoring)
+    return with_dynamic_forces(space, lines, mooring, static_state) if tables.legs else space
 
 
 def _drift_form(

@@ -9,6 +9,7 @@ MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub mea
 COMMAND_MODE = "command_mode"
 COMMANDS = {COMMAND_MODE: "1", "torque_command": "N m", "power_command": "W"}  # columns
 COMMAND_MODES = ("controller", "torque", "set-point", "forced power")  # as in controller.h
+LINE_FAILURE = "line_failure_"  # columns, with the number of a line
 STATUS = "in_range"  # row
 BASE_UNITS = {  # exponents
     "m": {"m": 1},
@@ -19,6 +20,7 @@ BASE_UNITS = {  # exponents
     "rad/s": {"rad": 1, "s": -1},
     "rad/s2": {"rad": 1, "s": -2},
     "N": {"kg": 1, "m": 1, "s": -2},
+    "N/s": {"kg": 1, "m": 1, "s": -3},
     "N.m": {"kg": 1, "m": 2, "s": -2},
     "1/s": {"s": -1},
     "W": {"kg": 1, "m": 2, "s": -3},
@@ -108,6 +110,9 @@ def input_name(name: str) -> tuple[str, str]:
     if name.startswith("elevation_"):
         text = "wave elevation of another heading, advanced by Wave.TimeShift"
         return f"Wave.Elevation{name.removeprefix('elevation_')}", text
+    if name.startswith(LINE_FAILURE):
+        line = name.removeprefix(LINE_FAILURE)
+        return f"Mooring.Failed[{line}]", f"0: line {line} holds; 1: it has failed"
     if name in _INPUTS:
         return _INPUTS[name]
     stem, _, axis = name.rpartition("_")

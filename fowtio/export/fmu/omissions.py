@@ -61,7 +61,8 @@ def _still_water_alerts(
     if viscous and "wave_force" in groups:  # forces do not tell the velocity of the water
         lacks.append("the viscous damping of waves that you supply as forces")
     if model.mooring and model.mooring.dynamics is not None:
-        lacks.append("the line dynamics")
+        can_fail = "line_failure" in groups
+        lacks.append("the line dynamics before a failure" if can_fail else "the line dynamics")
     if lacks:
         yield Alert(
             severity=WARNING,

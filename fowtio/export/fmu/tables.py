@@ -11,6 +11,7 @@ from model.conventions import frozen, turn_about_z
 from model.environment.sea import SeaState
 from model.hydro.qtf import QTF
 from model.state_space.hull_drag import HullDrag
+from model.state_space.leg_tables import FailingMoorings
 from model.state_space.line_drag import LineDrag
 from model.state_space.mooring_table import MooringTable
 from model.state_space.wave_drift import DriftForm
@@ -258,6 +259,8 @@ class FmuTables:
     ----------
     mooring : MooringTable
         Static forces and tensions of the lines over the position of the platform.
+    legs : FailingMoorings
+        They replace the `mooring` once a line has failed.
     drift : DriftForm
         Second-order forces of the elevation inputs.
     line_drag : (k,) tuple of LineDrag
@@ -277,6 +280,7 @@ class FmuTables:
     morison: MorisonTable | None = None
     rotor: FmuRotor | None = None
     mooring: MooringTable | None = None
+    legs: FailingMoorings | None = None
     drift: DriftForm | None = None
     line_drag: tuple[LineDrag, ...] | None = None
     wind_filter: np.ndarray | None = None

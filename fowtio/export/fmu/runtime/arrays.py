@@ -11,7 +11,8 @@ from numpy.typing import ArrayLike
 
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import WIND_MEMORY, Description, FmuVariable
-from fowtio.export.fmu.names import COMMAND_MODE, COMMANDS, MEASURED_WIND, STATUS
+from fowtio.export.fmu.names import COMMAND_MODE, COMMANDS, LINE_FAILURE, MEASURED_WIND, STATUS
+from fowtio.export.fmu.runtime.leg_arrays import leg_arrays
 from fowtio.export.fmu.runtime.rotor_arrays import grouped, indices, rotor_arrays
 from fowtio.export.fmu.tables import (
     DRIFT_STEP,
@@ -59,7 +60,7 @@ NAMED_PARAMETERS = (
     "Wave.DriftForces",
 )
 PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT, ELEVATION_INPUT = range(5)
-MODE_INPUT, COMMAND_INPUT = range(5, 7)
+MODE_INPUT, COMMAND_INPUT, FAILURE_INPUT = range(5, 8)
 UNBOUNDED = 1e300
 DATA_FILE = "resources/model.bin"
 MAGIC = b"fowtio\0\3"  # the last byte is the version of the format
@@ -105,6 +106,7 @@ def model_arrays(d: Description) -> dict:
         ("morison", tables.morison, _morison),
         ("drift", tables.drift, _drift),
         ("mooring", tables.mooring, _mooring),
+        ("legs", tables.legs, leg_arrays),
         ("line_drag", tables.line_drag, _line_drag),
         ("periodic", tables.periodic, _periodic),
         ("range", tables.valid_range, _range),
@@ -175,6 +177,8 @@ def _input_role(name: str, column: str) -> int:
         return WAVE_INPUT
     if column in ("wind", MEASURED_WIND):
         return WIND_INPUT
+    if column.startswith(LINE_FAILURE):
+        return FAILURE_INPUT
     if column in COMMANDS:
         return MODE_INPUT if column == COMMAND_MODE else COMMAND_INPUT
     return CONTROL_INPUT if column in ("blade_pitch", "generator_torque") else PLAIN_INPUT

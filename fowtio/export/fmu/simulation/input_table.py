@@ -31,12 +31,13 @@ def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[st
     """Return the columns in SI units at times (t,) [s]: linear between the rows, constant beyond.
 
     Generator.CommandMode keeps its value until the next row. So do its commands where that row
-    changes the mode.
+    changes the mode. Mooring.Failed is never interpolated either.
 
     Raises
     ------
     FormatError
-        A column is no input of the FMU, has the unit of another quantity, or an unknown mode.
+        A column is no input of the FMU, has the unit of another quantity, or a discrete value
+        that its input does not take.
     """
     offered = runner.names("input")
     inputs = {}
@@ -52,7 +53,23 @@ def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[st
         inputs[name] = np.interp(time + ahead, table.time, values)
         if name in _COMMANDS and _MODE in table.names:
             inputs[name] = _held_at_switches(table, time, values, inputs[name])
+        elif runner.variables[name].variability == "discrete":
+            inputs[name] = _switch(table, name, time)
     return inputs
+
+
+def _switch(table: TimeSeries, name: str, time: np.ndarray) -> np.ndarray:
+    """Return a column of zeros and ones at times [s], which keeps its value until the next row."""
+    values = table.channel(name)
+    if len(unknown := np.setdiff1d(values, [0, 1])):
+        raise FormatError(table.source, expected=f"{name} 0 or 1", found=f"{unknown[0]:g}")
+    return values[_last_rows(table, time)]
+
+
+def _last_rows(table: TimeSeries, time: np.ndarray) -> np.ndarray:
+    """Return the index of the last row that each time [s] has reached, or else of the first."""
+    rounding = 1e-9 * time[-1]  # a time step that ends on a row must not miss it
+    return np.maximum(np.searchsorted(table.time, time + rounding, side="right") - 1, 0)
 
 
 def _held_at_switches(
@@ -63,8 +80,7 @@ def _held_at_switches(
     if len(unknown := np.setdiff1d(modes, range(len(COMMAND_MODES)))):
         expected = f"{_MODE} {input_name(COMMAND_MODE)[1]}"
         raise FormatError(table.source, expected=expected, found=f"{unknown[0]:g}")
-    rounding = 1e-9 * time[-1]  # a time step that ends on a row must not miss it
-    row = np.maximum(np.searchsorted(table.time, time + rounding, side="right") - 1, 0)
+    row = _last_rows(table, time)
     switches = np.append(np.diff(modes) != 0, False)
     return np.where(switches[row], values[row], interpolated)
 

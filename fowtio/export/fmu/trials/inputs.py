@@ -16,7 +16,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from fowtio.export.fmu.linear_model import Linearised
-from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, MEASURED_WIND, input_name
+from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, LINE_FAILURE, MEASURED_WIND, input_name
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, TrialFinding
 from fowtio.parallel import in_threads
@@ -61,10 +61,11 @@ class InputResponse:
 
 
 def input_trial(bench: Bench) -> Iterator[TrialFinding]:
-    """Oscillate every input but the commands, and yield the largest errors of the responses."""
+    """Oscillate every input but commands and failures, and yield the largest errors of the responses."""
     description = bench.description
     # These are the names that the FMU's inputs have in the state space.
     columns = [description.columns[k] for k in description.input_column]
+    columns = [column for column in columns if not column.startswith(LINE_FAILURE)]
     if driven := [column for column in columns if column not in COMMANDS]:
         yield _finding("response to each input", _oscillation_errors(bench, driven))
 

@@ -14,7 +14,7 @@ from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import Bench, ChannelError, TrialFinding, largest_errors
 from fowtio.export.fmu.trials.inputs import command_trial, input_trial
 from fowtio.export.fmu.trials.load_case import load_case_trial
-from fowtio.export.fmu.trials.moorings import mooring_trial
+from fowtio.export.fmu.trials.moorings import failure_trial, mooring_trial
 from fowtio.export.fmu.trials.releases import release_trial
 from fowtio.export.fmu.trials.waves import drift_trial, wave_trials
 from fowtio.progress import log
@@ -32,7 +32,7 @@ def standard_trial(bench: Bench) -> Iterator[TrialFinding]:
     yield TrialFinding(name="rules of the standard", passed=not problems, text=text)
 
 
-BRIEF: tuple[Trial, ...] = (wave_trials, load_case_trial, mooring_trial)
+BRIEF: tuple[Trial, ...] = (wave_trials, load_case_trial, mooring_trial, failure_trial)
 """Every export makes these trials, in their short form."""
 THOROUGH: tuple[Trial, ...] = (
     standard_trial,
