@@ -46,6 +46,7 @@ from fowtio.study.study_file import load
 from model.describe import brief_repr
 from model.froude import frequency_factor
 from model.state_space.equations import BASE_INPUTS, WINDS
+from model.state_space.line_drag import DYNAMIC_FORCES
 from model.state_space.mooring_table import COORDINATES
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
 from model.state_space.radiation.fit import RadiationFit
@@ -421,6 +422,7 @@ def _describe(linearised: Linearised, path: Path, model_exchange: bool) -> Descr
             *DRAG_VELOCITIES,
             *SENSED_ROWS,
             *COORDINATES,
+            *DYNAMIC_FORCES,
             *(tables.mooring.linear_names if tables.mooring else ()),
             *(tables.drift.names if tables.drift else ()),
             *CYCLIC_ROWS,
