@@ -20,6 +20,9 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.wind import shear_exponent
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.wind_files import UniformWindTable, read_uniform_wind
+from fowtio.platform_motion import LARGEST_ANGLE
+from fowtio.platform_motion import Oscillation as Oscillation
+from fowtio.platform_motion import PlatformMotion as PlatformMotion
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
 from model.environment.wind import GUST_DURATION, gust_magnitude, operating_gust
@@ -35,7 +38,6 @@ _AFTERMATH = 200.0  # s after the last change of an input; it includes the first
 _DECAY_PERIODS = 8
 _DRIFT = 600.0  # s at full scale after a line failure; the overshoot takes one to three minutes
 _LONGEST_DECAY = 3600.0  # s; an unmoored floater has no period of surge
-_LARGEST_ANGLE = 0.5  # rad; larger angles were probably meant in degrees
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,10 +59,10 @@ class Release:
         if not self.offsets or not np.isfinite(list(self.offsets.values())).all():
             raise ModelError("a release needs a finite offset other than zero, such as heave=3")
         angle = max(abs(self.roll), abs(self.pitch), abs(self.yaw))
-        if angle > _LARGEST_ANGLE:
+        if angle > LARGEST_ANGLE:
             raise ModelError(
                 f"the release has an angle of {angle:.3g} rad ({np.degrees(angle):.0f}°); expected"
-                f" at most {_LARGEST_ANGLE} rad, because the hydrostatics are linear"
+                f" at most {LARGEST_ANGLE} rad, because the hydrostatics are linear"
             )
 
     @property
@@ -170,7 +172,7 @@ class LineFailure:
 
 
 WindEvent = OperatingGust | WindStep | UniformWind
-Event = Release | WindEvent | Shutdown | LineFailure
+Event = Release | WindEvent | Shutdown | LineFailure | PlatformMotion
 
 
 def wind_of(event: Event) -> WindEvent | None:
@@ -221,7 +223,7 @@ def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadC
         if wind.hub_speed.min() <= 0 or wind.time[0] < 0:
             raise ModelError(f"{event.path}: expected positive wind speeds at times of 0 or more")
         case = replace(case, wind_speed=float(wind.hub_speed[0]), shear=float(wind.exponent[0]))
-    if not isinstance(event, Release | LineFailure) and (case.parked or not case.wind_speed):
+    if isinstance(event, WindEvent | Shutdown) and (case.parked or not case.wind_speed):
         raise ModelError(
             f"the turbine is parked in load case {case.name!r}; this event needs a load case with"
             " wind and an operating turbine"
@@ -241,7 +243,7 @@ def require_possible(event: Event, point: OperatingPoint) -> None:
             raise ModelError("no line can fail, because the model has no mooring lines")
         if event.line > (count := len(mooring.line_names)):
             raise ModelError(f"line {event.line} cannot fail; the moorings have lines 1 to {count}")
-    elif point.controlled is None:
+    elif point.controlled is None and not isinstance(event, PlatformMotion):
         raise ModelError(
             "this event needs a turbine with its controller; name one in ServoDyn's file or as the"
             " ControllerFile of the study"
@@ -258,6 +260,8 @@ def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingP
         return _AFTERMATH + event.delay
     if isinstance(event, LineFailure):
         return event.time + _DRIFT * model.time_scale
+    if isinstance(event, PlatformMotion):
+        return event.duration
     if isinstance(event, Release):
         period = max(_natural_period(point, dof) for dof in event.offsets)
         return float(np.ceil(min(_DECAY_PERIODS * period, _LONGEST_DECAY)))

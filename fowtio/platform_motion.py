@@ -71,8 +71,8 @@ class PlatformMotion:
             and all(isinstance(part, Oscillation) for part in self.source)
         ):
             raise ModelError(
-                f"the motion is {self.source!r}; expected a time series, its file, or a list such as"
-                ' [Oscillation("pitch", 0.035, 20.0)]'
+                f"the motion is {self.source!r}; expected a time series, its file, or a list such"
+                ' as [Oscillation("pitch", 0.035, 20.0)]'
             )
 
     @property

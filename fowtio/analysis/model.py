@@ -711,8 +711,9 @@ class Model:
 
     @property
     def physical_changes(self) -> tuple[str, ...]:
-        """The `changes` other than further output channels, which change no result."""
-        return tuple(name for name in self.changes if not name.startswith("options.extras"))
+        """The `changes` other than further output channels and inputs, which change no result."""
+        of_interface = ("options.extras", "moving_base")
+        return tuple(name for name in self.changes if not name.startswith(of_interface))
 
     @cached_property
     def structure(self) -> TurbineStructure:

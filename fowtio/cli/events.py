@@ -9,7 +9,7 @@ import typer
 from fowtio.cli.options import option
 
 if TYPE_CHECKING:
-    from fowtio.events import Event
+    from fowtio.events import Event, Oscillation, PlatformMotion
 
 RELEASE = Annotated[
     list[str] | None, option("event: free decay from an offset [m, deg], as heave=3; repeatable")
@@ -24,6 +24,10 @@ SHUTDOWN = Annotated[
 FAIL_LINE = Annotated[
     str | None, option("event: failure of the mooring line of this number, as 2, or 2@50 at 50 s")
 ]
+MOTION = Annotated[
+    list[str] | None,
+    option("event: platform motion of a time series, or as pitch=2@20 [m, deg @ s]; repeatable"),
+]
 
 
 def named_event(
@@ -33,6 +37,7 @@ def named_event(
     shutdown: float | None,
     uniform_wind: Path | None,
     fail_line: str | None,
+    motion: list[str] | None = None,
 ) -> Event | None:
     """Return the event of the options, if there is one."""
     from fowtio import events
@@ -56,9 +61,39 @@ def named_event(
         requested.append(events.UniformWind(uniform_wind))
     if fail_line is not None:
         requested.append(events.LineFailure(*_line_and_time(fail_line)))
+    if motion:
+        requested.append(named_motion(motion))
     if len(requested) > 1:
         raise typer.BadParameter(f"give one event, not {' and '.join(e.name for e in requested)}")
     return requested[0] if requested else None
+
+
+def named_motion(texts: list[str]) -> PlatformMotion:
+    """Return the motion of one file, or of texts such as "pitch=2@20"."""
+    from fowtio.events import PlatformMotion
+
+    if len(texts) == 1 and ("=" not in texts[0] or Path(texts[0]).exists()):
+        return PlatformMotion(Path(texts[0]))
+    return PlatformMotion([_oscillation(text) for text in texts])
+
+
+def _oscillation(text: str) -> Oscillation:
+    """Return the sinusoid of a text with motion, amplitude, period and any phase [deg]."""
+    from fowtio.events import Oscillation
+    from fowtio.formats.text import is_number, number
+    from model.conventions import PLATFORM_DOFS, dof_unit
+
+    dof, _, values = text.lower().replace(" ", "").partition("=")
+    parts = values.split("@")
+    if dof not in PLATFORM_DOFS or len(parts) not in (2, 3) or not all(map(is_number, parts)):
+        raise typer.BadParameter(
+            f"found {text!r}; expected one file, or one of {', '.join(PLATFORM_DOFS)} with"
+            " amplitude and period, as pitch=2@20, and any phase in degrees, as pitch=2@20@90",
+            param_hint="--motion",
+        )
+    amplitude, period, *phase = map(number, parts)
+    amplitude = radians(amplitude) if dof_unit(dof) == "rad" else amplitude
+    return Oscillation(dof, amplitude, period, *map(radians, phase))
 
 
 def _line_and_time(text: str) -> tuple[int, float]:

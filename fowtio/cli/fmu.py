@@ -6,7 +6,16 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.events import FAIL_LINE, GUST, RELEASE, SHUTDOWN, WIND_STEP, named_event
+from fowtio.cli.events import (
+    FAIL_LINE,
+    GUST,
+    MOTION,
+    RELEASE,
+    SHUTDOWN,
+    WIND_STEP,
+    named_event,
+    named_motion,
+)
 from fowtio.cli.options import (
     CASE,
     DECK_LIBRARIES,
@@ -50,7 +59,7 @@ def fmu(
         str,
         option(
             "comma-separated: elevation, wave_force, sea, wind, turbulence, rotor, "
-            "platform_force, tower_force, all; on request: line_failure"
+            "platform_force, tower_force, all; on request: motion, individual_pitch, line_failure"
         ),
     ] = "all",
     controller: Annotated[
@@ -109,13 +118,14 @@ def fmu(
     cls=in_groups(
         {
             "Conditions": "case seed elevation wind duration step",
-            "Events": "release gust wind_step shutdown fail_line",
+            "Events": "release gust wind_step shutdown fail_line motion",
             "FMU and controller": "inputs start discard controller library allow_deck_libraries",
         }
     ),
     epilog=examples(
         "simulate my_study/oc4.fowt --case storm",
         "simulate my_study/oc4.fowt --release heave=3",
+        "simulate my_study/oc4_operating.fowt --motion pitch=2@20",
         "simulate main.fst --elevation main.outb --wind wind.bts",
         "simulate oc4.fmu --start Sea.Hs=3",
         "simulate oc4.fmu --elevation main.outb",
@@ -139,6 +149,7 @@ def simulate(
     wind_step: WIND_STEP = None,
     shutdown: SHUTDOWN = None,
     fail_line: FAIL_LINE = None,
+    motion: MOTION = None,
     controller: Annotated[
         Path | None, option("input file of ROSCO (DISCON.IN), which then controls an FMU")
     ] = None,
@@ -179,7 +190,7 @@ def simulate(
         fmu_options = "controller inputs library allow_deck_libraries discard start"
         refuse_options(context, fmu_options, "it needs an FMU")
         uniform_wind = wind if wind and is_uniform_wind(wind) else None
-        event = named_event(release, gust, wind_step, shutdown, uniform_wind, fail_line)
+        event = named_event(release, gust, wind_step, shutdown, uniform_wind, fail_line, motion)
         if event is None:
             series_options = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
             return write_simulation_of(build(path), folder, case, seed, **series_options)
@@ -212,6 +223,7 @@ def simulate(
         duration=duration,
         step=step,
         elevation=elevation,
+        motion=named_motion(motion) if motion else None,
         inputs=inputs,
         controller=controller,
         library=library,

@@ -29,6 +29,7 @@ from fowtio.events import (
     SETTLING,
     Event,
     OperatingGust,
+    PlatformMotion,
     Release,
     Shutdown,
     UniformWind,
@@ -43,11 +44,13 @@ from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.names import output_name
 from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.simulation.runner import Runner, need_fmpy
+from fowtio.export.state_space.fit import in_still_water, on_moving_base
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import log
 from fowtio.results.checks import all_alerts
 from fowtio.results.simulation import HUB_WIND, analysed_case, in_openfast_units
+from fowtio.simulation.moving_base import motion_response
 from model.dynamics.harmonic_balance import PULL_DURATION
 from model.environment.sea import SeaState
 from model.environment.wind import GUST_DURATION
@@ -83,6 +86,8 @@ def simulate_event(
     case = event_case(model, case, event)
     if isinstance(event, UniformWind):
         model = _in_uniform_wind(model, case, event)
+    if isinstance(event, PlatformMotion):
+        model, case = on_moving_base(model), in_still_water(case)
     result = analysed_case(model, case)
     require_possible(event, result.point)
     alerts = event_alerts(result)
@@ -108,6 +113,9 @@ def simulate_event(
     # integrated in time by an FMU.
     if isinstance(event, Release) or (isinstance(event, OperatingGust) and is_periodic):
         channels = _by_harmonic_balance(result, event, time, seed)
+    elif isinstance(event, PlatformMotion):
+        channels, fmu_alerts = motion_response(result, event, time)
+        alerts += fmu_alerts
     else:
         with EventRunner(result) as runner:
             channels, fmu_alerts = runner.response(event, time, seed)

@@ -148,8 +148,10 @@ def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, 
     Returns
     -------
     tuple of Alert
-        Errors first.
+        Errors first. A model on a moving base has none, because its floater does not respond.
     """
+    if model.moving_base:
+        return ()
     out: list[Alert] = []
     for item in loads:
         known = item.known_alerts

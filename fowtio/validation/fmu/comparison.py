@@ -9,12 +9,13 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import FormatError, ModelError, require_type
 from fowtio.export.fmu.simulation.simulate import Simulation, run_fmu
 from fowtio.formats.series.channels import NOTE, WAVE, ChannelFinding
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.platform_motion import PlatformMotion
 from fowtio.progress import log
 from fowtio.validation.evaluation import channel_errors
 from fowtio.validation.reference.records import Records, finding_alerts, records_of
@@ -86,6 +87,7 @@ def simulate_fmu(
     duration: float | None = None,
     step: float | None = None,
     elevation: str | Path | None = None,
+    motion: PlatformMotion | None = None,
     inputs: str | Path | None = None,
     controller: str | Path | None = None,
     library: str | Path | None = None,
@@ -106,6 +108,9 @@ def simulate_fmu(
         record, its duration less Wave.TimeShift, and a fraction of its step.
     elevation : str or Path, optional
         Time series whose wave elevation (Wave1Elev) and wind drive the FMU; see `read_timeseries`.
+    motion : fowtio.events.PlatformMotion, optional
+        For an FMU with the inputs "motion", in place of `elevation`. A time series also gives its
+        wind and its duration, and is compared with the FMU. The default step is 0.025 s.
     inputs : str or Path, optional
         Table with the time and any inputs of the FMU, such as "Rotor.BladePitch (deg)". They take
         precedence over record and controller. Without a record, its end is the default duration.
@@ -145,11 +150,16 @@ def simulate_fmu(
     for name, value in (("duration", duration), ("step", step), ("discard", discard)):
         if value is not None and not (0 < value < np.inf or (value == 0 and name == "discard")):
             raise ModelError(f"the {name} is {value:g} s; expected a positive number")
+    require_type("motion", motion, PlatformMotion | None, "a fowtio.events.PlatformMotion")
+    if motion is not None and elevation is not None:
+        raise ModelError("waves do not act on a prescribed motion; omit the elevation")
+    reference = read_timeseries(elevation) if elevation is not None else motion and motion.series
     simulation = run_fmu(
         path,
         duration=duration,
         step=step,
-        reference=None if elevation is None else read_timeseries(elevation),
+        reference=reference,
+        motion=motion,
         inputs=inputs,
         controller=controller,
         library=library,
@@ -161,7 +171,7 @@ def simulate_fmu(
     end = float(simulation.time[-1])
     if discard is None:
         # Without a record, the start may be the subject of the simulation, as in a free decay.
-        discard = 0.0 if elevation is None else min(DISCARD, end / 2)
+        discard = 0.0 if reference is None else min(DISCARD, end / 2)
     elif discard >= end:
         raise ModelError(f"the simulation ends at {end:g} s; simulate longer, or discard less")
     compared = compare_simulation(simulation, discard)

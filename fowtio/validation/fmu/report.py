@@ -94,6 +94,10 @@ def simulation_document(simulation: ComparedSimulation, files: Sequence[Path]) -
     return Document(title=title, summary=[table], data=data, files=files, alerts=simulation.alerts)
 
 
+def _cause(simulation: ComparedSimulation) -> str:
+    return "motion" if "Platform" in simulation.driven_by else "waves"
+
+
 def _shown_unit(unit: str, name: str) -> tuple[str, float]:
     """Display unit of a variable of an FMU, and the factor to it. Only shaft speeds are in rpm."""
     if unit == "rad/s" and not name.endswith(".Speed"):
@@ -113,7 +117,7 @@ def _match_table(simulation: ComparedSimulation) -> Table:
         f"Output | Channel | Unit | σ FMU [{ROW}] | σ reference [{ROW}]",
         "σ error [%:.1f] | Mean error [%:.1f] | DEL error [%:.1f] | Correlation [:.4f]",
     )
-    title = "FMU and reference, driven by the same waves"
+    title = f"FMU and reference, driven by the same {_cause(simulation)}"
     note = f"After the first {simulation.discard:g} s."
     return Table(name="comparison", title=title, columns=heads, rows=tuple(rows), note=note)
 
@@ -157,8 +161,8 @@ def _drawing(simulation: ComparedSimulation) -> Drawing:
         names.sort(key=lambda name: name not in _OF_ROTOR)
     names = names[:PANELS] or list(simulation.names[:1])
     figure = Chart(panels=[_panel(simulation, name) for name in names], columns=1)
-    beside = ", with a reference driven by the same waves" if simulation.matches else ""
-    caption = f"The last minutes of the simulation{beside}."
+    beside = f", with a reference driven by the same {_cause(simulation)}"
+    caption = f"The last minutes of the simulation{beside if simulation.matches else ''}."
     return Drawing(
         name="series", group="simulation", title="Time series", caption=caption, figure=figure
     )

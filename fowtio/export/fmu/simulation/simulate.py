@@ -9,14 +9,16 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError
+from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, base_inputs, require_rates
 from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.input_table import read_input_table, table_inputs
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.series.channels import WAVE, WIND
-from fowtio.formats.series.record import Record, RecordSetup, read_record
+from fowtio.formats.series.record import PLATFORM, Record, RecordSetup, read_record
 from fowtio.formats.text import is_number, number
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.platform_motion import PlatformMotion
 from fowtio.progress import log
 from model import fourier
 from model.catalogue import si_units
@@ -74,6 +76,7 @@ def run_fmu(
     duration: float | None,
     step: float | None,
     reference: TimeSeries | None,
+    motion: PlatformMotion | None,
     inputs: str | Path | None,
     controller: str | Path | None,
     library: str | Path | None,
@@ -85,11 +88,14 @@ def run_fmu(
     """Run an FMU in the waves and wind of a reference; `fowtio.simulate_fmu` has the details.
 
     `inputs` is a table of further input signals, and `start` has values of the FMU's parameters.
+    A `motion` takes the place of the waves; if it is recorded, its record is the `reference`.
     `note` receives a message for each native library that is loaded.
     """
     table = None if inputs is None else read_input_table(inputs)
     if duration is None and reference is None and table is not None:
         duration = float(table.time[-1])
+    if motion is not None:
+        duration, step = duration or motion.duration, step or MOTION_STEP
     libraries = []
 
     def announce(loaded: NativeLibrary) -> None:
@@ -97,11 +103,19 @@ def run_fmu(
         note(f"Loading the native library {loaded}")
 
     with Runner(path) as runner:
+        if reference is not None and motion is None:
+            _require_waves(runner, reference)
         record = None if reference is None else _driving_record(runner, reference)
         step, steps = _steps(runner, record, duration, step)
+        time = np.arange(steps + 1) * step
         drive = _Drive() if record is None else _drive(runner, record, step, steps)
+        if motion is not None:
+            drive = drive.overridden(base_inputs(runner, motion, time))
+            if record is not None:
+                drive.driven_by["Platform"] = ", ".join(n for n in PLATFORM if n in record.values)
         if table is not None:
-            drive = drive.overridden(table_inputs(runner, table, np.arange(steps + 1) * step))
+            require_rates(runner, table)
+            drive = drive.overridden(table_inputs(runner, table, time))
         wind_inputs = drive.inputs.keys() & {"Wind.Speed", "Wind.PointSpeed"}
         if TURBULENCE in runner.variables and wind_inputs:
             drive.start[TURBULENCE] = 0.0  # the given wind replaces the internal turbulence
@@ -122,7 +136,7 @@ def run_fmu(
         channels = runner.metadata.get("openfast_channels", {})
     return Simulation(
         path=Path(path),
-        time=np.arange(steps + 1) * step,
+        time=time,
         names=tuple(names),
         units=units,
         values=values,
@@ -133,27 +147,32 @@ def run_fmu(
     )
 
 
-def _driving_record(runner: Runner, reference: TimeSeries) -> Record:
-    """Read the wave elevation of a reference and, for an FMU with a wind input, its wind.
-
-    If the FMU has a rotor table, the rotor signals and motions that reveal the wind are read too.
-    """
+def _require_waves(runner: Runner, reference: TimeSeries) -> None:
+    """Raise FormatError unless the FMU takes a wave elevation, and the reference has one."""
     if "Wave.Elevation" not in runner.variables:
+        has_base = "Platform.Surge" in runner.names("input")
         raise FormatError(
             runner.path,
             expected="an FMU with the input Wave.Elevation",
             found=", ".join(runner.names("input")) or "no input",
+            hint="Give the record as --motion" if has_base else "",
         )
-    units = {WAVE: "m"}
+    if WAVE not in read_record(reference, RecordSetup(), {WAVE: "m"}).values:
+        present = ", ".join(reference.names[:8])
+        raise FormatError(reference.source, expected=f"the channel {WAVE}", found=present)
+
+
+def _driving_record(runner: Runner, reference: TimeSeries) -> Record:
+    """Read the waves or the motion of a reference and, for an FMU with a wind input, its wind.
+
+    If the FMU has a rotor table, the rotor signals and motions that reveal the wind are read too.
+    """
+    units = {WAVE: "m"} if "Wave.Elevation" in runner.variables else dict(PLATFORM)
     if "Wind.Speed" in runner.variables:
         units[WIND] = "m/s"
         if "rotor" in runner.notes:
             units |= ROTOR | dict(MOTION_CHANNELS.values())
-    record = read_record(reference, RecordSetup(), units)
-    if WAVE not in record.values:
-        present = ", ".join(reference.names[:8])
-        raise FormatError(reference.source, expected=f"the channel {WAVE}", found=present)
-    return record
+    return read_record(reference, RecordSetup(), units)
 
 
 def _steps(
@@ -195,18 +214,7 @@ def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
 
     The result also has the FMU's parameters (`start`) and the source of each input (`driven_by`).
     """
-    drive = _Drive()
-    waves = record.values[WAVE]
-    shift = runner.constant("Wave.TimeShift")
-    drive.inputs["Wave.Elevation"] = _resampled(record, waves, step, steps, shift)
-    drive.driven_by["Wave.Elevation"] = record.origins[WAVE].name
-    # The FMU adapts its drag to these parameters, so they get the record's Hs = 4σ.
-    heights = {"Sea.Hs": 4 * float(waves.std()), "Swell.Hs": 0.0}
-    within_limits = {
-        n: min(v, runner.largest(n)) for n, v in heights.items() if n in runner.variables
-    }
-    drive.start.update(within_limits)
-
+    drive = _waves(runner, record, step, steps) if WAVE in record.values else _Drive()
     if "Wind.Speed" not in runner.variables:
         return drive
     # A smooth wind is taken as uniform over the rotor. Otherwise the rotor-effective wind is
@@ -221,6 +229,22 @@ def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
         drive.inputs["Wind.Speed"] = _resampled(record, speed, step, steps)
         if GRADIENTS in runner.variables:
             drive.start[GRADIENTS] = _turbulence_intensity(record)
+    return drive
+
+
+def _waves(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
+    """Return the wave elevation of a record as an input, and its height as a parameter."""
+    drive = _Drive()
+    waves = record.values[WAVE]
+    shift = runner.constant("Wave.TimeShift")
+    drive.inputs["Wave.Elevation"] = _resampled(record, waves, step, steps, shift)
+    drive.driven_by["Wave.Elevation"] = record.origins[WAVE].name
+    # The FMU adapts its drag to these parameters, so they get the record's Hs = 4σ.
+    heights = {"Sea.Hs": 4 * float(waves.std()), "Swell.Hs": 0.0}
+    within_limits = {
+        n: min(v, runner.largest(n)) for n, v in heights.items() if n in runner.variables
+    }
+    drive.start.update(within_limits)
     return drive
 
 
