@@ -19,6 +19,7 @@ from model.reuse import cached_property
 from model.timeseries.derivatives import with_derivatives
 
 LARGEST_ANGLE = 0.5  # rad; larger angles were probably meant in degrees
+AZIMUTH = "Azimuth"
 _PERIODS = 10  # of the slowest sinusoid in a default duration
 
 
@@ -94,10 +95,10 @@ class PlatformMotion:
 
     @cached_property
     def record(self) -> Record | None:
-        """Its motions and its wind in SI units; FormatError if it has no motion."""
+        """Its motions, wind and azimuth in SI units; FormatError if it has no motion."""
         if self.series is None:
             return None
-        record = read_record(self.series, RecordSetup(), PLATFORM | {WIND: "m/s"})
+        record = read_record(self.series, RecordSetup(), PLATFORM | {WIND: "m/s", AZIMUTH: "rad"})
         if not PLATFORM.keys() & record.values.keys():
             expected = f"at least one of the channels {', '.join(PLATFORM)}"
             found = ", ".join(self.series.names[:8])
@@ -119,14 +120,14 @@ class PlatformMotion:
             return _PERIODS * max(part.period for part in self.oscillations)
         return float(np.ptp(self.record.time))
 
-    def at(self, time: np.ndarray, mean: Sequence[float]) -> np.ndarray:
-        """Return positions, velocities and accelerations (18, times) in the order of `BASE_INPUTS`.
+    def at(self, time: np.ndarray, mean: np.ndarray) -> np.ndarray:
+        """Return positions, velocities and accelerations (3, 6, times) of the platform.
 
         `time` [s] counts from the start of a time series, and `mean` (6,) is the mean position.
         Raises ModelError if the time series is too short.
         """
         motion = np.zeros((3, len(PLATFORM_DOFS), len(time)))
-        motion[0] = np.asarray(mean)[:, None]
+        motion[0] = mean[:, None]
         for part in self.oscillations:
             motion[:, PLATFORM_DOFS.index(part.dof)] += part.with_derivatives(time)
         if (record := self.record) is not None:
@@ -138,4 +139,4 @@ class PlatformMotion:
             for k, channel in enumerate(PLATFORM):
                 if channel in record.values:
                     motion[:, k] = with_derivatives(record.values[channel], record.step, time)
-        return motion.reshape(-1, len(time))
+        return motion

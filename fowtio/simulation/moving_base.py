@@ -12,10 +12,10 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.events import SETTLING, PlatformMotion
+from fowtio.events import PlatformMotion
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.names import STATUS, output_name
-from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, base_inputs
+from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, inputs_in_motion
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.series.channels import WIND
 from model.state_space.moving_base import turbine_outputs
@@ -29,13 +29,11 @@ def motion_response(
 ) -> tuple[dict[str, np.ndarray], list[Alert]]:
     """Return the channels of the turbine in SI units at times [s], and alerts.
 
-    `result` is a load case of a model with a `moving_base`. Before time zero, sinusoids act until
-    their response is stationary, and a record rests in its first position.
+    `result` is a load case of a model with a `moving_base`.
     """
-    scale = result.model.time_scale
-    step = MOTION_STEP * scale
-    first = round(SETTLING * scale / step)
-    fmu_time = step * np.arange(-first, np.ceil(time[-1] / step) + 1)
+    step = MOTION_STEP * result.model.time_scale
+    steps = int(np.ceil(time[-1] / step))
+    fmu_time = step * np.arange(steps + 1)
     names = (*turbine_outputs(result.point.outputs).names, STATUS)
     with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         exported = export_fmu(
@@ -46,19 +44,19 @@ def motion_response(
             check=None,
         )
         with Runner(exported.files["2.0"]) as runner:
-            inputs = base_inputs(runner, motion, fmu_time)
+            inputs, earlier = inputs_in_motion(runner, motion, step, steps, {}, {})
             variables = [output_name(name)[0] for name in names]
-            values = runner.run(len(fmu_time) - 1, step, inputs, variables, first=first)
+            values = runner.run(earlier + steps, step, inputs, variables, first=earlier)
 
     # The status must not be interpolated, and the FMU's log gives its reason.
     *series, in_range = values.T
     alerts = [
         *(alert for alert in exported.alerts if alert.code == "state_space_unstable"),
-        *_range_alerts(fmu_time[first:][in_range < 0.5]),
+        *_range_alerts(fmu_time[in_range < 0.5]),
         *_wind_alerts(motion, result.case),
     ]
     channels = zip(names, series, strict=False)
-    return {name: np.interp(time, fmu_time[first:], x) for name, x in channels}, alerts
+    return {name: np.interp(time, fmu_time, x) for name, x in channels}, alerts
 
 
 def _range_alerts(times_outside: np.ndarray) -> Iterator[Alert]:

@@ -6,11 +6,12 @@ Theory: docs/theory/fmu_model.md#moving-base
 from __future__ import annotations
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 
 from model.blocks import Block
 from model.catalogue import Location, located_at
-from model.conventions import PLATFORM_DOFS, attitude, attitude_rate, skew
+from model.conventions import PLATFORM_DOFS, about_axis, attitude, attitude_rate, skew
 from model.loads.channels import LinearOutputs
 from model.state_space.equations import BASE_CHANNELS, BASE_INPUTS, LinearEquations, channel_signals
 
@@ -34,6 +35,48 @@ def turbine_outputs(outputs: LinearOutputs) -> LinearOutputs:
     has_waves = np.isfinite(outputs.wave_point).any(axis=1)
     names = zip(outputs.names, has_waves, strict=True)
     return outputs.select([name for name, waves in names if not (waves or name in of_floater)])
+
+
+def felt_accelerations(motion: NDArray, mean: NDArray, height: float) -> NDArray:
+    """Return the accelerations (6, times) that give a linear turbine the loads of an exact motion.
+
+    `motion` (3, 6, times) has the positions and their two derivatives, with OpenFAST's Euler
+    angles. The turbine takes its axes for those of the `mean` position (6,). The result is
+    therefore the exact accelerations in the moving axes, referred to the mean ones. It includes the
+    centripetal acceleration at a `height` [m].
+
+    These products of the motions are small, but they meet the resonance of a tower on a fixed base.
+    """
+    angles, rates, angular = motion[:, 3:].mT
+    turn, mean_turn = (
+        scipy.spatial.transform.Rotation.from_euler("xyz", x) for x in (angles, mean[3:])
+    )
+    axes = _euler_axes(angles)
+    of_roll, of_pitch, of_yaw = np.moveaxis(axes * rates[:, None], -1, 0)
+    spin = of_roll + of_pitch + of_yaw
+    # Each rotation turns the axes of those that follow it.
+    spin_rate = np.matvec(axes, angular) + np.cross(of_yaw, of_pitch) + np.cross(spin, of_roll)
+    centripetal = np.cross(spin, np.cross(spin, [0.0, 0.0, height]))
+    linear = mean_turn.apply(turn.inv().apply(motion[2, :3].T) + centripetal)
+    return np.vstack([linear.T, np.linalg.solve(_euler_axes(mean[3:]), spin_rate.T)])
+
+
+def _euler_axes(angles: NDArray) -> NDArray:
+    """Return the axes of roll, pitch and yaw as columns (..., 3, 3), in those of the platform."""
+    about_x, about_y = about_axis(angles[..., 0], 0), about_axis(angles[..., 1], 1)
+    roll_axis = np.broadcast_to([1.0, 0.0, 0.0], angles.shape)
+    return np.stack([roll_axis, about_x[..., 1, :], (about_y @ about_x)[..., 2, :]], axis=-1)
+
+
+def per_motion(responses: NDArray, omega: NDArray) -> NDArray:
+    """Join the last columns of responses (frequencies, outputs, inputs), the `BASE_INPUTS`, to six.
+
+    These are the responses to a harmonic motion at omega [rad/s], with both of its derivatives.
+    """
+    others, base = np.split(responses, [-len(BASE_INPUTS)], axis=2)
+    position, velocity, acceleration = np.split(base, 3, axis=2)
+    s = 1j * omega[:, None, None]
+    return np.dstack([others, position + s * velocity + s**2 * acceleration])
 
 
 def base_means(equations: LinearEquations) -> dict[str, float]:

@@ -44,10 +44,12 @@ from fowtio.results.inputs import provenance_of
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
+from model.dynamics.dofs import reindex
 from model.froude import frequency_factor
 from model.state_space.equations import BASE_INPUTS, WINDS
 from model.state_space.line_drag import DYNAMIC_FORCES
 from model.state_space.mooring_table import COORDINATES
+from model.state_space.moving_base import HULL_LOADS
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
 from model.state_space.radiation.fit import RadiationFit
 from model.state_space.wave_flow import flow_output_names
@@ -471,6 +473,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "hub_displacement": {
             n: float(arm) for n, arm in zip(names, hub_per_channel, strict=True) if arm
         },
+        **_turbine_mass(linearised),
         **_rotor_gain(model, linearised),
         **_coefficients(linearised),
     }
@@ -487,6 +490,16 @@ def _radiation_notes(fit: RadiationFit | None) -> dict:
         "radiation_orders": list(fit.orders),
         "radiation_least_damping": passive_damping,
     }
+
+
+def _turbine_mass(linearised: Linearised) -> dict:
+    """Return the mass (6, 6) that a moving base feels before its tower bends, as JSON data."""
+    if "motion" not in linearised.groups:
+        return {}
+    space = linearised.spaces[linearised.case_index]
+    accelerations = tuple(BASE_INPUTS)[-6:]
+    per_input = reindex(space.d, space.outputs, tuple(HULL_LOADS), 0)
+    return {"turbine_mass": (-reindex(per_input, space.inputs, accelerations)).tolist()}
 
 
 def _input_group(column: str) -> str:

@@ -52,7 +52,7 @@ from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs, channel_mean, join_outputs
 from model.state_space.cyclic_pitch import with_cyclic_pitch
 from model.state_space.equations import WINDS, LinearEquations
-from model.state_space.moving_base import HULL_LOADS, base_means
+from model.state_space.moving_base import HULL_LOADS, base_means, per_motion
 from model.state_space.reduction import Reduction
 from model.system.response import Response
 from model.turbine.control.tangent import CONTROLS, SENSED
@@ -260,12 +260,17 @@ def _compared(
     outputs = equations.outputs
     undamped = undamped_frequencies(model.A, equations.band)
     inside = (omega >= low) & (omega <= high) & beside_resonances(omega, undamped)
+    omega, reference = omega[inside], reference[inside]
+    exported = model.frequency_response(omega)[:, : len(outputs.names)]
+    inputs = list(zip(model.inputs, model.input_units, strict=True))
+    if equations.moving_base:  # a motion is checked together with its two derivatives
+        exported, reference = per_motion(exported, omega), per_motion(reference, omega)
     return ResponseCheck(
-        omega=omega[inside],
+        omega=omega,
         channels=dict(zip(outputs.names, outputs.units, strict=True)),
-        inputs=dict(zip(model.inputs, model.input_units, strict=True)),
-        exported=model.frequency_response(omega[inside])[:, : len(outputs.names)],
-        reference=reference[inside],
+        inputs=dict(inputs[: reference.shape[2]]),
+        exported=exported,
+        reference=reference,
         undamped=undamped,
     )
 

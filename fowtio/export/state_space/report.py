@@ -24,6 +24,7 @@ _DRAWN = (
     "PtfmRoll",
     "PtfmYaw",
 )
+_OF_TURBINE = ("TwrBsMyt", "NcIMUTAxs", "RotSpeed", "TwrBsMxt", "NcIMUTAys", "TwrBsMzt")
 _PANELS = 6
 
 
@@ -96,7 +97,8 @@ def _drawings(check: ResponseCheck) -> Iterator[Drawing]:
             Curves(label=label, omega=check.omega, names=names, units=units, values=values[..., k])
             for label, values in sources.items()
         ]
-        shown = [channel for channel in _DRAWN if channel in excited][:_PANELS]
+        drawn = _OF_TURBINE if "base_surge" in check.inputs else _DRAWN
+        shown = [channel for channel in drawn if channel in excited][:_PANELS]
         if shown:
             yield Drawing(
                 name=f"bode_{name}",

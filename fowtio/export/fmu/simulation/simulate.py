@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, base_inputs, require_rates
+from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, inputs_in_motion, require_rates
 from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.input_table import read_input_table, table_inputs
 from fowtio.export.fmu.simulation.runner import Runner
@@ -109,13 +109,11 @@ def run_fmu(
         step, steps = _steps(runner, record, duration, step)
         time = np.arange(steps + 1) * step
         drive = _Drive() if record is None else _drive(runner, record, step, steps)
-        if motion is not None:
-            drive = drive.overridden(base_inputs(runner, motion, time))
-            if record is not None:
-                drive.driven_by["Platform"] = ", ".join(n for n in PLATFORM if n in record.values)
         if table is not None:
             require_rates(runner, table)
             drive = drive.overridden(table_inputs(runner, table, time))
+        if motion is not None and record is not None:
+            drive.driven_by["Platform"] = ", ".join(n for n in PLATFORM if n in record.values)
         wind_inputs = drive.inputs.keys() & {"Wind.Speed", "Wind.PointSpeed"}
         if TURBULENCE in runner.variables and wind_inputs:
             drive.start[TURBULENCE] = 0.0  # the given wind replaces the internal turbulence
@@ -131,7 +129,12 @@ def run_fmu(
         given = {*drive.inputs, *parameters}
         if given & COMMANDS and "Generator.CommandMode" not in given:
             log.warning("The command of the generator has no effect without Generator.CommandMode.")
-        values = runner.run(steps, step, drive.inputs, names, parameters, controller=control)
+        signals, earlier = drive.inputs, 0
+        if motion is not None:
+            signals, earlier = inputs_in_motion(runner, motion, step, steps, signals, parameters)
+        values = runner.run(
+            earlier + steps, step, signals, names, parameters, controller=control, first=earlier
+        )
         units = tuple(runner.variables[n].unit or "1" for n in names)
         channels = runner.metadata.get("openfast_channels", {})
     return Simulation(
