@@ -12,14 +12,22 @@ from numpy.typing import NDArray
 from model.blocks import Block
 from model.catalogue import Location, located_at
 from model.conventions import PLATFORM_DOFS, about_axis, attitude, attitude_rate, skew
+from model.dynamics.dofs import reindex
 from model.loads.channels import LinearOutputs
-from model.state_space.equations import BASE_CHANNELS, BASE_INPUTS, LinearEquations, channel_signals
+from model.state_space.equations import (
+    BASE_CHANNELS,
+    BASE_INPUTS,
+    LinearEquations,
+    channel_signals,
+    motion_signals,
+)
 
 HULL_LOADS = {f"turbine_force_{axis}": "N" for axis in "xyz"} | {
     f"turbine_force_{axis * 2}": "N m" for axis in "xyz"
 }
 """Outputs: the force and the moment about the platform's reference point, in global axes."""
 _TOWER_BASE = tuple(f"TwrBs{load}{axis}t" for load in "FM" for axis in "xyz")
+_ROTATIONS = PLATFORM_DOFS[3:]
 _OF_FLOATER = (
     Location.MEMBER,
     Location.HYDRODYNAMICS,
@@ -83,30 +91,38 @@ def base_means(equations: LinearEquations) -> dict[str, float]:
     """Return the `BASE_INPUTS` and the `HULL_LOADS` at the operating point."""
     position = equations.outputs.select(BASE_CHANNELS).mean
     inputs = np.pad(position, (0, len(BASE_INPUTS) - len(position)))
-    loads = _to_hull(equations) @ equations.outputs.select(_TOWER_BASE).mean
+    at_tower_base = equations.outputs.select(_TOWER_BASE).mean
+    loads = hull_loads(equations).d @ np.append(at_tower_base, _further_heel(equations))
     return dict(zip(BASE_INPUTS | HULL_LOADS, np.append(inputs, loads).tolist(), strict=True))
 
 
 def hull_loads(equations: LinearEquations) -> Block:
-    """Return the block from the channels to the `HULL_LOADS`.
+    """Return the block from the tower-base loads and the platform's rotations to `HULL_LOADS`.
 
     The loads at the tower base have the axes of the platform. A small rotation δ of these turns the
-    mean force or moment L, which adds δ × L. This part holds the weight vertical.
+    mean force or moment L, which adds δ × L and so keeps the weight vertical. Axes and L are those
+    of the heel at which the turbine was linearised.
     """
-    channels = equations.outputs.select((*_TOWER_BASE, *BASE_CHANNELS[3:]))
-    mean_loads, angles = np.split(channels.mean, [len(_TOWER_BASE)])
-    to_hull = _to_hull(equations)
-    force_and_moment = (to_hull @ mean_loads).reshape(2, 3)
-    turning = np.vstack(list(-skew(force_and_moment))) @ attitude_rate(angles)
-    matrix = np.hstack([to_hull, turning])
-    return Block.of(matrix, states={}, inputs=channel_signals(channels), outputs=HULL_LOADS)
-
-
-def _to_hull(equations: LinearEquations) -> NDArray:
-    """Return the `HULL_LOADS` (6, 6) per unit of the loads at the tower base, at the mean heel."""
     structure = equations.system.linear_turbine.structure
     arm = (structure.tower.base_height - structure.reference_point[2]) * np.eye(3)[2]
-    to_reference = np.eye(len(PLATFORM_DOFS))
+    to_reference = np.eye(len(HULL_LOADS))
     to_reference[3:, :3] = skew(arm)
-    heel = attitude(equations.outputs.select(BASE_CHANNELS[3:]).mean)
-    return np.kron(np.eye(2), heel) @ to_reference
+    heel = _linearised_heel(equations)
+    to_hull = np.kron(np.eye(2), attitude(heel)) @ to_reference
+
+    channels = equations.outputs.select(_TOWER_BASE)
+    per_rotation = reindex(channels.position, equations.dofs, _ROTATIONS)
+    force_and_moment = to_hull @ (channels.mean - per_rotation @ _further_heel(equations))
+    turning = np.vstack(list(-skew(force_and_moment.reshape(2, 3)))) @ attitude_rate(heel)
+    inputs = channel_signals(channels) | motion_signals(_ROTATIONS, 0)
+    return Block.of(np.hstack([to_hull, turning]), states={}, inputs=inputs, outputs=HULL_LOADS)
+
+
+def _linearised_heel(equations: LinearEquations) -> NDArray:
+    turbine = equations.system.turbine
+    return reindex(turbine.point, turbine.dofs, _ROTATIONS)
+
+
+def _further_heel(equations: LinearEquations) -> NDArray:
+    """Return the mean roll, pitch and yaw [rad], from those of the turbine's linearisation."""
+    return equations.outputs.select(BASE_CHANNELS[3:]).mean - _linearised_heel(equations)
