@@ -7,7 +7,7 @@ import pytest
 from scipy.spatial.distance import cdist
 
 from fowtio.parallel import in_threads
-from model.conventions import PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, even_angles
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
@@ -21,10 +21,12 @@ from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.turbine.structure.blade import BLADE_DOFS
 from model.turbine.structure.interface import MatrixTurbine
 from model.turbine.structure.kinematics import (
+    BLADE_CHANNELS,
     BLADES,
     COORDINATES,
     GENERATOR,
     PITCH,
+    TORQUE_ROW,
     BladePoints,
     Kinematics,
 )
@@ -118,6 +120,34 @@ def test_modal_forces_are_the_virtual_work_on_a_prebent_blade(level):
     found = BladePoints(state.pose, radius, prebend).loads(force)[0, :, BLADES]
     work = 3 * np.einsum("ani,anic->ac", force[0], motion[..., BLADES])
     assert found == pytest.approx(work, abs=EXACT)
+
+
+def test_a_cyclic_pitch_of_a_symmetric_rotor_acts_as_the_collective_one(model, level):
+    """In axial flow, each blade has the loads of a rotor with that blade's pitch."""
+    structure = replace(level, gravity=0.0)
+    turbine = turning(structure, BLADE_DOFS, air=airflow(model), flap1_collective=3.0)
+    kinematics = replace(turbine.kinematics, blade_channels=BLADE_CHANNELS)
+    turbine = replace(turbine, state=replace(turbine.state, kinematics=kinematics))
+    (cyclic,) = turbine.cyclic_pitch_loads(np.zeros(1))
+    for name in ("RootMxb1", "RootMyb1", "IPDefl1"):
+        collective = turbine.pitch_derivative[row(turbine, name)]
+        parts = cyclic[[row(turbine, f"{name} {part}") for part in ("cosine", "sine")]]
+        assert abs(collective) > 1
+        assert parts == pytest.approx(collective * np.eye(2), abs=EXACT * abs(collective))
+    assert turbine.cyclic_pitch_wind == pytest.approx([0.0, 0.0], abs=EXACT)
+
+
+def test_in_shear_a_cosine_pitch_changes_the_torque(model, level):
+    """The upper blade meets more wind, so its pitch counts more than that of the lower blade."""
+    turbine = turning(level, air=airflow(model, shear=0.2), blade_pitch=0.1)
+    torque = turbine.kinematics.load_names.index(TORQUE_ROW)
+    raised, lowered = (
+        turning(level, air=turbine.air, blade_pitch=0.1 + step).aerodynamic.periodic[:, torque]
+        for step in (0.005, -0.005)
+    )
+    expected = np.mean((raised - lowered) / 0.01 * np.cos(even_angles(len(raised))))
+    per_wind = turbine.aerodynamic.wind_loads[0][torque, 0]
+    assert turbine.cyclic_pitch_wind[0] * per_wind == pytest.approx(expected, rel=0.05)
 
 
 def test_rotational_sampling_gives_the_covariance_of_the_blade_forces(model, monkeypatch):
