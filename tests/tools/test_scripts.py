@@ -191,6 +191,7 @@ SHORT_FORMS = [
         writes=["out.png"],
         exit_status=3,  # two hulls and four frequencies cannot hold 1 %
     ),
+    ShortForm("cyclic_pitch", "5 MW, rigid 14 # # # # # # #", {"STUDIES": ["5mw_rigid"]}),
     ShortForm("decks_in_openfast . out", "ran 10 s", prepare=list_one_deck, openfast=True),
     ShortForm(
         f"dirlik {OC4}/oc4.fowt sardinia",
