@@ -21,8 +21,10 @@ import numpy as np
 
 from fowtio.atomic import copy_path, write_file
 from fowtio.errors import ModelError
+from fowtio.export.fmu.blade_pitch import MOMENT_NAMES, OFFSET_NAMES
 from fowtio.formats.openfast.discon import external_controllers, write_parameters
 from fowtio.formats.openfast.native import NativeLibrary, require_permission
+from fowtio.progress import log
 
 SIZE, TEXT = 2000, 1025  # of avrSWAP and of the messages
 READS = {
@@ -37,8 +39,14 @@ READS = {
     "Rotor.Azimuth": (60,),
     "Platform.PitchAcceleration": (83,),
 }  # indices in avrSWAP, from 1, that hold each signal of the FMU
+SIGNALS = (*READS, *OFFSET_NAMES, *MOMENT_NAMES)
+"""All variables of an FMU that a controller receives."""
+_COLLECTIVE = "The FMU has only the collective pitch; export it with --inputs individual_pitch."
 _PADDED_LINES = 300  # more than an input file of ROSCO has
 PITCH, TORQUE = 45, 47  # demanded collective blade pitch and generator torque
+# The entries of the three blades, as indices from 0
+_PITCHES = np.array(READS["Rotor.BladePitch"]) - 1
+_OUT_OF_PLANE, _IN_PLANE, _PITCH_DEMANDS = slice(29, 32), slice(68, 71), slice(41, 44)
 
 
 class BladedController:
@@ -106,21 +114,26 @@ class BladedController:
         # These are the arguments avrSWAP, aviFAIL and avcMSG of the Bladed interface.
         self.swap = np.zeros(SIZE, dtype=np.float32)
         self.failed, self.message = ctypes.c_int(0), ctypes.create_string_buffer(TEXT)
+        self._has_warned = False
 
-    def __call__(self, time: float, step: float, signals: dict[str, float]) -> tuple[float, float]:
+    def __call__(self, time: float, step: float, signals: dict[str, float]) -> tuple[float, ...]:
         """Call DISCON, and return its demands of blade pitch [rad] and generator torque [N m].
 
         At `time` 0 the controller starts anew; `step` is the time step [s]. `signals` holds outputs
-        of the FMU by name, and `READS` their positions in avrSWAP, which count from 1.
+        of the FMU by name, and `READS` their positions in avrSWAP, which count from 1. If they
+        include the blades' pitch offsets and root moments, the demanded offsets follow the torque.
         """
         swap = self.swap
         file = _native_path(self.parameters)
+        is_individual = OFFSET_NAMES[0] in signals
         if time == 0:
             swap[:] = 0
+            swap[_PITCH_DEMANDS] = np.nan  # shows whether the controller ever sets them
         header = {
             1: float(time > 0),  # 0: first call
             2: time,
             3: step,
+            28: float(is_individual),  # the kind of pitch control
             49: TEXT,  # most characters of the message
             50: len(file),
             51: len(self._log_root),
@@ -131,8 +144,10 @@ class BladedController:
         for index, value in header.items():
             swap[index - 1] = value
         for name, value in signals.items():
-            for index in READS[name]:
+            for index in READS.get(name, ()):
                 swap[index - 1] = value
+        if is_individual:
+            self._pass_blades(signals)
         self.function(
             swap.ctypes.data_as(ctypes.POINTER(ctypes.c_float)),
             ctypes.byref(self.failed),
@@ -141,8 +156,27 @@ class BladedController:
             self.message,
         )
         if self.failed.value < 0:
-            raise ModelError(f"{self.path.name}: {self.message.value.decode(errors='replace')}")
-        return float(swap[PITCH - 1]), float(swap[TORQUE - 1])
+            message = self.message.value.decode(errors="replace").strip()
+            if "Ptch_Cntrl" in message:  # ROSCO asks for record 28 by its name in ServoDyn
+                message = f"{self.parameters.name} has individual pitch control. {_COLLECTIVE}"
+            raise ModelError(f"{self.path.name}: {message}")
+        collective, torque = float(swap[PITCH - 1]), float(swap[TORQUE - 1])
+        offsets = np.nan_to_num(swap[_PITCH_DEMANDS].astype(float) - collective)
+        if is_individual:
+            # The collective pitch is the mean of the blades, whatever the controller calls so.
+            return collective + offsets.mean(), torque, *(offsets - offsets.mean())
+        if np.ptp(offsets) > 0 and not self._has_warned:
+            log.warning(f"The pitch demands of the single blades are ignored. {_COLLECTIVE}")
+            self._has_warned = True
+        return collective, torque
+
+    def _pass_blades(self, signals: dict[str, float]) -> None:
+        """Write the pitch of each blade, and its root moments in the axes that do not pitch."""
+        pitch = signals["Rotor.BladePitch"] + np.array([signals[name] for name in OFFSET_NAMES])
+        edge, flap = np.reshape([signals[name] for name in MOMENT_NAMES], (-1, 2)).T
+        self.swap[_PITCHES] = pitch
+        self.swap[_OUT_OF_PLANE] = flap * np.cos(pitch) - edge * np.sin(pitch)
+        self.swap[_IN_PLANE] = flap * np.sin(pitch) + edge * np.cos(pitch)
 
 
 def pad_parameters(path: Path) -> None:

@@ -18,8 +18,9 @@ from typing import Any, Self
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError, install_hint
+from fowtio.export.fmu.blade_pitch import OFFSET_NAMES
 from fowtio.export.fmu.runtime.binary import this_platform
-from fowtio.export.fmu.simulation.discon import READS, BladedController
+from fowtio.export.fmu.simulation.discon import SIGNALS, BladedController
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.progress import log
 from model.reuse import cached_property
@@ -312,7 +313,7 @@ class Runner:
         """Step from a time [s] through the rows of a table of inputs, and return the outputs.
 
         The other arguments are as in `run`. At each step, an external controller `control` reads
-        the variables `READS` and sets blade pitch and generator torque (`CONTROLLED`).
+        its `SIGNALS` and sets blade pitch and generator torque (`CONTROLLED`), and any offsets.
         """
         # An FMU that interpolates its inputs needs their values at the end of each step.
         rows = table[1:] if INTERPOLATION in self.variables else table[:-1]
@@ -320,11 +321,12 @@ class Runner:
         record = np.empty((len(table) - first, len(outputs)))
         get_outputs(record[0])
         if control is not None:
-            names = [n for n in READS if n in self.variables]
+            names = [n for n in SIGNALS if n in self.variables]
             signals = np.empty(len(names))
-            demand = np.empty(len(CONTROLLED))
+            commanded = [*CONTROLLED, *(n for n in OFFSET_NAMES if n in self.variables)]
+            demand = np.empty(len(commanded))
             sense = self._access(instance, names, "Get")
-            command = self._access(instance, CONTROLLED, "Set")
+            command = self._access(instance, commanded, "Set")
         for k, row in enumerate(rows):
             time = begin + k * step
             if control is not None:
