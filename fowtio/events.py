@@ -230,7 +230,7 @@ def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadC
 
 
 def require_possible(event: Event, point: OperatingPoint) -> None:
-    """Raise ModelError unless the model has the motions, lines or controller that an event needs."""
+    """Raise ModelError unless the model has the motions, lines or controller for an event."""
     if isinstance(event, Release):
         for dof in event.offsets:
             if not _is_free(dof, point):
@@ -250,6 +250,15 @@ def require_possible(event: Event, point: OperatingPoint) -> None:
 
 def _is_free(dof: str, point: OperatingPoint) -> bool:
     return dof in point.system.dofs and dof not in point.system.constrained
+
+
+def require_within(event: Event, duration: float) -> None:
+    """Raise ModelError if a line would fail only after the `duration` [s]."""
+    if isinstance(event, LineFailure) and event.time >= duration:
+        raise ModelError(
+            f"line {event.line} fails at {event.time:g} s, but the duration is {duration:g} s;"
+            " lengthen the duration, or omit it"
+        )
 
 
 def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingPoint) -> float:

@@ -192,8 +192,11 @@ def simulate(
         refuse_options(
             context, record_options, "an event has the sea and mean wind of its load case"
         )
-        response = simulate_event(build(path), case, event, duration, step, seed)
-        document = event_document(event, response.case, response.series, seed, response.alerts)
+        model = build(path)
+        response = simulate_event(model, case, event, duration, step, seed)
+        document = event_document(
+            event, response.case, response.series, seed, response.alerts, model.mooring
+        )
         return write_document(document, folder, figures=figures)
 
     from fowtio.export.fmu.simulation.simulate import start_values

@@ -48,7 +48,7 @@ def moordyn_with_failure(
     assert point.system.mooring is not None
 
     time = max(start + event.time, _EARLIEST)
-    rows = []
+    rows: list[str] = []
     for line, end in _detached_ends(point.system.mooring, event.line - 1):
         _, cells = file.rows["lines"][line]
         attachment = cells[file.columns["lines"].index(("attacha", "attachb")[end])]

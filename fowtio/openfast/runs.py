@@ -33,6 +33,7 @@ from fowtio.events import (
     event_case,
     event_duration,
     require_possible,
+    require_within,
     wind_of,
 )
 from fowtio.formats.deck.deck import Deck, read_deck
@@ -311,6 +312,7 @@ def _with_event(
     require_possible(event, point)
     start = 0.0 if isinstance(event, Release) else run.transient
     duration = duration or event_duration(event, model, run.case, point)
+    require_within(event, duration)
     if change := wind_of(event):
         wind = change.table(model, run.case)
         run = replace(run, uniform_wind=wind._replace(time=start + wind.time).text())

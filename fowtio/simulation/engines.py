@@ -28,6 +28,7 @@ from fowtio.events import (
     NOT_FEATHERED,
     SETTLING,
     Event,
+    LineFailure,
     OperatingGust,
     Release,
     Shutdown,
@@ -36,12 +37,13 @@ from fowtio.events import (
     event_case,
     event_duration,
     require_possible,
+    require_within,
     wind_of,
 )
 from fowtio.export.fmu.description import WIND_MEMORY
 from fowtio.export.fmu.export import export_fmu
-from fowtio.export.fmu.names import output_name
-from fowtio.export.fmu.omissions import has_waves
+from fowtio.export.fmu.names import LINE_FAILURE, input_name, output_name
+from fowtio.export.fmu.omissions import STILL_WATER, has_waves
 from fowtio.export.fmu.simulation.runner import Runner, need_fmpy
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.timeseries import TimeSeries
@@ -97,6 +99,7 @@ def simulate_event(
             "expected a positive time step below the duration, and a seed of 0 or more; found"
             f" {step:g} s, {duration:g} s and {seed}"
         )
+    require_within(event, duration)
 
     steps = round(duration / step)
     check_record_size(result, Realisation(count=steps, step=step))
@@ -212,7 +215,11 @@ class EventRunner(ExitStack):
         self._until_shutdown: dict[tuple, Channels] = {}
 
     def response(
-        self, event: WindEvent | Shutdown, time: np.ndarray, seed: int, settling: float = SETTLING
+        self,
+        event: WindEvent | Shutdown | LineFailure,
+        time: np.ndarray,
+        seed: int,
+        settling: float = SETTLING,
     ) -> tuple[Channels, list[Alert]]:
         """Return the channels in SI units at times [s] from the start of an event, and alerts.
 
@@ -229,6 +236,12 @@ class EventRunner(ExitStack):
             commands = self._shutdown_commands(event, fmu_time, wind, seed)
             channels, alerts = self._run(seed, wind, speeds=[wind[0]], commands=commands)
             channels = {name: x for name, x in channels.items() if name not in NOT_FEATHERED}
+        elif isinstance(event, LineFailure):
+            failed, _ = input_name(f"{LINE_FAILURE}{event.line}")
+            failures = {failed: 1.0 * (fmu_time > event.time - _FMU_STEP / 2)}
+            channels, alerts = self._run(seed, wind, speeds=[], commands={}, failures=failures)
+            # In still water nothing moves before the failure, and after it the lines are dynamic.
+            alerts = [alert for alert in alerts if alert.kind != STILL_WATER]
         else:
             channels, alerts = self._run(seed, wind, _operating_speeds(wind), commands={})
 
@@ -274,18 +287,29 @@ class EventRunner(ExitStack):
         }
 
     def _run(
-        self, seed: int, wind: np.ndarray, speeds: list[float], commands: Channels
+        self,
+        seed: int,
+        wind: np.ndarray,
+        speeds: list[float],
+        commands: Channels,
+        failures: Channels | None = None,
     ) -> tuple[Channels, list[Alert]]:
         """Run the FMU, which is exported on first use, and return its channels and alerts.
 
         `wind` is the wind speed at each step, and `speeds` are those of the operating points [m/s].
-        Any `commands`, given at each step too, replace the controller.
+        Any `commands`, given at each step too, replace the controller. `failures` are inputs
+        that let lines fail.
         """
         case = self._result.case
         names = (*self._result.point.outputs.names, _IN_RANGE)
         # The name of each channel's variable in the FMU.
         variables = {name: output_name(name)[0] for name in names}
         input_groups = ["wind", "rotor"] if commands else ["wind"]
+        inputs = {"Wind.Speed": wind, **commands}
+        if failures:
+            # Calm air has no wind input, and "line_failure" alone would bring all other groups.
+            input_groups = ["line_failure", "wind" if case.wind_speed else "platform_force"]
+            inputs = inputs | failures if case.wind_speed else failures
         parameters = {}
         if has_waves(case):
             input_groups.append("sea")
@@ -298,7 +322,6 @@ class EventRunner(ExitStack):
         if (key := (*input_groups, *speeds)) not in self._fmus:
             self._fmus[key] = self._export(input_groups, speeds)
         runner, alerts = self._fmus[key]
-        inputs = {"Wind.Speed": wind, **commands}
         values = runner.run(len(wind) - 1, _FMU_STEP, inputs, list(variables.values()), parameters)
         channels = dict(zip(variables, values.T, strict=True))
         return {WAVE: np.zeros(len(wind))} | channels, list(alerts)

@@ -14,7 +14,7 @@ import scipy
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import safe_name
-from fowtio.events import Event, Release
+from fowtio.events import Event, LineFailure, Release
 from fowtio.export.fmu.omissions import has_waves
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.table import write_series_csv
@@ -26,7 +26,9 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import panel_label
 from fowtio.report.table import ROW, Table, columns
 from fowtio.results.simulation import HUB_WIND
+from fowtio.simulation.line_failure import failure_peaks
 from model.loads.channels import MOTION_CHANNELS
+from model.mooring.network import MooringSystem
 from model.timeseries.decay import Decay, free_decay
 
 _FEWEST_PERIODS = 4  # fewer hardly separate linear from quadratic damping
@@ -38,11 +40,24 @@ _OF_ROTOR = (HUB_WIND, "RotSpeed", "BldPitch1", "RtAeroFxh")
 
 
 def event_document(
-    event: Event, case: LoadCase, series: TimeSeries, seed: int, alerts: Sequence[Alert] = ()
+    event: Event,
+    case: LoadCase,
+    series: TimeSeries,
+    seed: int,
+    alerts: Sequence[Alert] = (),
+    mooring: MooringSystem | None = None,
 ) -> Document:
-    """Return the report of a time series that begins with an event, from any program."""
+    """Return the report of a time series that begins with an event, from any program.
+
+    A line failure needs the intact `mooring`.
+    """
     released = list(event.offsets) if isinstance(event, Release) else []
     stem = "_".join([event.name, *released, safe_name(case.name)])
+    peaks = None
+    if isinstance(event, LineFailure):
+        assert mooring is not None
+        peaks = failure_peaks(event, mooring, series)
+        stem = f"{event.name}_{event.line}_{safe_name(case.name)}"
     if has_waves(case):
         stem += f"_seed{seed}"
     wind = f"steady wind of {case.wind_speed:g} m/s" if case.wind_speed else "calm air"
@@ -51,10 +66,12 @@ def event_document(
 
     # The summary and the figure show the released motions and the main channels.
     wanted = [MOTION_CHANNELS[dof][0] for dof in released]
+    wanted += peaks.channels if peaks else []
     wanted += [*_OF_ROTOR, *_OF_FLOATER] if case.wind_speed else _OF_FLOATER
     shown = [name for name in dict.fromkeys(wanted) if name in series.names]
     # A free decay can be fitted in still water only.
     decays, decay_blocks = _decays(series, [] if has_waves(case) else released)
+    findings = [*decay_blocks, *(peaks.sentences() if peaks else [])]
     chart = Chart(panels=[_channel_panel(series, name) for name in shown], columns=2)
     drawing = Drawing(name=stem, group="event", title="Time series", caption=title, figure=chart)
     all_extremes = _extremes_table(series, series.names)
@@ -62,9 +79,9 @@ def event_document(
         title=title,
         name=stem,
         alerts=alerts,
-        summary=[*decay_blocks, _extremes_table(series, shown)],
+        summary=[*findings, _extremes_table(series, shown)],
         details=[all_extremes],
-        sections=[Section(title, [Figures(group="event"), *decay_blocks, all_extremes])],
+        sections=[Section(title, [Figures(group="event"), *findings, all_extremes])],
         drawings=lambda: [drawing],
         attachments={
             f"{stem}.csv": partial(write_series_csv, series),
@@ -77,7 +94,8 @@ def event_document(
                 name: _extremes(series, name, _to_si(series, name)) for name in series.names
             },
             "decays": decays,
-        },
+        }
+        | ({"line_failure": peaks.data()} if peaks else {}),
     )
 
 

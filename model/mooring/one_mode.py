@@ -17,6 +17,7 @@ from model.mooring.network import MooringSystem
 from model.mooring.spans import solve_spans
 from model.mooring.system import MooringForces, mooring_forces
 
+IMBALANCE = 5e-7  # of the largest tension, that may remain on a connect point
 _STEP = 2.5e-4  # of the water depth, by which the fairlead is moved
 _PARTS = np.linspace(0.0, 1.0, 25)  # of the length of a line, between which its loads are summed
 _TINY = 1e-9  # in SI units; it replaces a zero by which a formula divides
@@ -57,7 +58,8 @@ def leg_mode(leg: MooringSystem, state: MooringForces) -> LegMode:
     step = _STEP * leg.length_scale
     force = state.force[..., :3]
     pull = force / np.maximum(np.linalg.norm(force, axis=-1, keepdims=True), _TINY)
-    moved = mooring_forces(leg, state.offset - step * np.concat([pull, 0 * pull], -1), near=state)
+    away = -step * np.concat([pull, 0 * pull], axis=-1)
+    moved = mooring_forces(leg, state.offset + away, state, IMBALANCE)
     growth = np.maximum(np.vecdot(moved.force[..., :3] - force, pull), _TINY)
     share = np.clip((_tensions(moved) - _tensions(state)) / growth[..., None, None], 0.0, 1.0)
 

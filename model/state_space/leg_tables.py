@@ -19,7 +19,7 @@ from numpy.typing import NDArray
 from model.conventions import about_axis, attitude
 from model.mooring.connections import after_failure
 from model.mooring.network import MooringSystem, subsystem
-from model.mooring.one_mode import LegMode, leg_mode
+from model.mooring.one_mode import IMBALANCE, LegMode, leg_mode
 from model.mooring.system import MooringForces, fairlead_forces, mooring_forces
 
 LOST, UNKNOWN = -1, -2
@@ -33,7 +33,7 @@ _TOLERANCE = 1e-3  # of the force, for linear interpolation along the chord
 _MOST_NODES, _MOST_BRIDLE_NODES = 64, 24  # along the chord
 _SLACK_RANGES = (1.0, 0.5, 0.2, 0.05)  # parts of the way to the anchor, which are tried in turn
 _TILT, _TURN = np.radians([15.0, 40.0])  # the range of heel, and of yaw and azimuth
-_IMBALANCE = 1e-9  # of the largest tension, that may remain on a connect point
+_BATCH = 1000  # coordinates at one chord, beyond which the chords are solved one by one
 _FAR = 1e3  # water depths to the centre of the coordinates of ballast, which has no anchor
 # The simulation integrates the mode explicitly, in steps of up to 0.1 s.
 _FASTEST = 5.0  # rad/s or 1/s
@@ -218,12 +218,16 @@ def _leg_table(
         shortest = centre[0] - slack_range * max(centre[0] - shortest, 0.0)
         chords, points = _chord_nodes(still, frame, centre, shortest, largest)
         grid = np.stack(np.meshgrid(chords, *others, indexing="ij"), axis=-1)
-        state = _solved(still, frame, grid, np.expand_dims(points, (1, 2, 3, 4, 5)))
+        # All positions of a batch take as many steps as the worst, which is one of slack lines.
+        batches = len(chords) if grid[0].size > _BATCH else 1
+        parts = zip(np.split(grid, batches), np.split(points, batches), strict=True)
+        solved = ((_solved(still, frame, part, start), part[..., 2]) for part, start in parts)
+        values = [_values(still, frame, state, turn, places, width) for state, turn in solved]
         return LegTable(
             frame=frame,
             nodes=(chords, *others),
             is_slack_below=slack_range == 1 and not frame.upright,
-            values=_values(still, frame, state, grid[..., 2], places, width),
+            values=np.concat(values),
             steady=_about_fairlead(frame, mooring_forces(leg, origin))
             - _about_fairlead(frame, at_origin),
         )
@@ -299,7 +303,7 @@ def _chord_nodes(
     trials = centre[0] + np.r_[(shortest - centre[0]) * steps, 0.0, (longest - centre[0]) * steps]
     trials = np.unique(trials)
     coordinates = np.column_stack([trials, np.tile(centre[1:], (len(trials), 1))])
-    state = mooring_forces(leg, frame.offsets(coordinates), imbalance=_IMBALANCE)
+    state = mooring_forces(leg, frame.offsets(coordinates), imbalance=IMBALANCE)
     force = state.force[:, :3]
     size = np.linalg.norm(force, axis=1)
 
@@ -317,9 +321,10 @@ def _chord_nodes(
 
 
 def _solved(leg: MooringSystem, frame: LegFrame, grid: NDArray, points: NDArray) -> MooringForces:
-    """Solve a leg at coordinates (..., 6), from the `points` (..., points, 3) before its turn."""
+    """Solve a leg at coordinates (..., 6), from its `points` (chords, points, 3) at each chord."""
+    points = np.expand_dims(points, (1, 2, 3, 4, 5))
     turned = frame.anchor + (points - frame.anchor) @ about_axis(grid[..., 2], 2).mT
-    return mooring_forces(leg, frame.offsets(grid), imbalance=_IMBALANCE, start=turned)
+    return mooring_forces(leg, frame.offsets(grid), imbalance=IMBALANCE, start=turned)
 
 
 def _about_fairlead(frame: LegFrame, state: MooringForces) -> NDArray:

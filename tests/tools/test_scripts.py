@@ -241,6 +241,16 @@ SHORT_FORMS = [
         writes=["validation/events/oc4_gust_shutdown.outb"],
         openfast=True,
     ),
+    ShortForm("line_failures", "semi calm 3 # # # # # #", {"FAILURES": "FAILURES[:1]"}),
+    ShortForm(
+        "line_failures out",
+        constants={
+            "FAILURES": "FAILURES[:1]",
+            "PLAN": "replace(PLAN, transient=1.0, duration=2.0)",
+        },
+        writes=["validation/events/line_failure/semi_calm_3.outb"],
+        openfast=True,
+    ),
     ShortForm(
         "fast_farm out",
         "T2.PtfmSurge # #",

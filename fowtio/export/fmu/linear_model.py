@@ -155,12 +155,12 @@ def linearise(
     )
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
+    if "line_failure" in (inputs or ()):
+        require_lines(operating_points.model, moorings)
     attached = _connections(operating_points.model, points or {}, moorings)
     groups = _input_groups(operating_points.point_of(case), case, inputs, controller)
     if not (groups or attached or not moorings):
         raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
-    if "line_failure" in groups:
-        require_lines(operating_points.model, moorings)
     headings = tuple(headings) or (case.sea.heading,)
     check_headings(operating_points.model.hydro, headings)
     if lead_time is not None:

@@ -11,6 +11,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from model.state_space.wave_drift import DriftForm
 
+STILL_WATER = "still_water"  # the kind of the alert on what an FMU without waves lacks
+
 
 def has_waves(case: LoadCase) -> bool:
     """Return whether a load case has waves. Without their drag, dynamic lines are undamped."""
@@ -67,6 +69,7 @@ def _still_water_alerts(
         yield Alert(
             severity=WARNING,
             code="fmu_omission",
+            kind=STILL_WATER,
             message=f"The FMU lacks {' and '.join(lacks)}, because load case {result.case.name!r} "
             "has no waves in which to linearise the drag.",
             remedy="Export a load case with a typical sea (--case) for simulations in waves.",

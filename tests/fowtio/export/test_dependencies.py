@@ -45,7 +45,11 @@ def _found_and_declared(path, folder, situations):
         for variable in inputs:
             (value,) = fmu.getReal([variable.valueReference])
             is_mode = variable.variability == "discrete"
-            values = range(4) if is_mode else value + np.array(CHANGES[variable.unit])
+            values = (
+                range(int(variable.max) + 1)
+                if is_mode
+                else value + np.array(CHANGES[variable.unit])
+            )
             for changed in values:
                 fmu.setFMUstate(state)
                 fmu.setReal([variable.valueReference], [float(changed)])

@@ -61,7 +61,7 @@ class InputResponse:
 
 
 def input_trial(bench: Bench) -> Iterator[TrialFinding]:
-    """Oscillate every input but commands and failures, and yield the largest errors of the responses."""
+    """Oscillate every input but commands and failures, and yield the largest errors."""
     description = bench.description
     # These are the names that the FMU's inputs have in the state space.
     columns = [description.columns[k] for k in description.input_column]
