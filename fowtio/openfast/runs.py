@@ -33,6 +33,7 @@ from fowtio.events import (
     event_case,
     event_duration,
     require_possible,
+    require_within,
     wind_of,
 )
 from fowtio.formats.deck.deck import Deck, read_deck
@@ -311,6 +312,7 @@ def _with_event(
     require_possible(event, point)
     start = 0.0 if isinstance(event, Release) else run.transient
     duration = duration or event_duration(event, model, run.case, point)
+    require_within(event, duration)
     if change := wind_of(event):
         wind = change.table(model, run.case)
         run = replace(run, uniform_wind=wind._replace(time=start + wind.time).text())
@@ -587,6 +589,8 @@ def _remedy(log: str) -> str:
             "The controller's input file may belong to another version of ROSCO. It is converted "
             "for ROSCO 2.10, which make openfast installs; name another version with --library."
         )
+    if "Detached line" in log and "NaN" in log:
+        return "The loose end of the failed line has made MoorDyn unstable. Lower dtM in its file."
     if "Grid too small in Y" in " ".join(log.split()):
         return "The rotor left the wind field sideways. Increase --clearance."
     if "Tower strike" in " ".join(log.split()):

@@ -11,6 +11,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from model.state_space.wave_drift import DriftForm
 
+STILL_WATER = "still_water"  # the kind of the alert on what an FMU without waves lacks
+
 
 def has_waves(case: LoadCase) -> bool:
     """Return whether a load case has waves. Without their drag, dynamic lines are undamped."""
@@ -61,11 +63,13 @@ def _still_water_alerts(
     if viscous and "wave_force" in groups:  # forces do not tell the velocity of the water
         lacks.append("the viscous damping of waves that you supply as forces")
     if model.mooring and model.mooring.dynamics is not None:
-        lacks.append("the line dynamics")
+        can_fail = "line_failure" in groups
+        lacks.append("the line dynamics before a failure" if can_fail else "the line dynamics")
     if lacks:
         yield Alert(
             severity=WARNING,
             code="fmu_omission",
+            kind=STILL_WATER,
             message=f"The FMU lacks {' and '.join(lacks)}, because load case {result.case.name!r} "
             "has no waves in which to linearise the drag.",
             remedy="Export a load case with a typical sea (--case) for simulations in waves.",
