@@ -50,7 +50,7 @@ def fmu(
         str,
         option(
             "comma-separated: elevation, wave_force, sea, wind, turbulence, rotor, "
-            "platform_force, tower_force, all; on request: line_failure"
+            "platform_force, tower_force, all; on request: individual_pitch, line_failure"
         ),
     ] = "all",
     controller: Annotated[

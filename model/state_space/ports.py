@@ -100,7 +100,7 @@ def floater_space(
     motions = motion_signals(moving, 0, 1, 2)  # displacements, velocities and accelerations
     # The plant joins the structure and all fits. `loaded` makes each load a further input.
     plant = reduction.connected(
-        WINDS, equations.steady_wind_loads, rotor=None, sensors=motions, loaded=True
+        equations.winds, equations.steady_wind_loads, rotor=None, sensors=motions, loaded=True
     )
 
     # The last outputs of the plant are the motions, from which the kinematic outputs follow.

@@ -433,7 +433,11 @@ static void fw_gather(fw_model *m, double t, const double *input, fw_moment *p)
 /* The rotor-effective wind speed of the moving rotor. */
 static double fw_relative_wind(const fw_model *m, const fw_moment *p)
 {
-    const double *factors = m->d.rotor.factors, wind = m->d.wind_column < 0 ? 0.0 : p->column[m->d.wind_column];
+    const fw_blade_pitch *b = &m->d.blade_pitch;
+    const double *factors = m->d.rotor.factors;
+    double wind = m->d.wind_column < 0 ? 0.0 : p->column[m->d.wind_column];
+    int k;
+    for (k = 0; k < CYCLIC_PARTS && b->row; k++) wind += fw_scheduled(m, b->wind, k) * p->column[b->cyclic[k]];
     return fw_scheduled(m, factors, FACTOR_WIND) * (wind + p->sensed[SENSED_WIND]) + fw_scheduled(m, factors, FACTOR_OFFSET);
 }
 
@@ -446,8 +450,10 @@ static void fw_fade_pitch(const fw_model *m, fw_moment *p)
     const double mean_pitch = fw_blend(m->d.point[m->v->point].start[column], m->d.point[fw_last_point(m)].start[column], m->v->weight);
     const double gust = m->d.wind_column < 0 ? 0.0 : p->column[m->d.wind_column];
     const double wind = fmax(gust, fw_scheduled(m, m->d.wind_speed, 0)); /* a lull is no shutdown */
+    int k;
     p->flow.braking = fw_braking(r, fw_scheduled(m, r->speed, 0), wind, p->flow.pitch);
     p->column[column] = fw_blend(p->flow.pitch, mean_pitch, p->flow.braking);
+    for (k = 0; k < CYCLIC_PARTS && m->d.blade_pitch.row; k++) p->column[m->d.blade_pitch.cyclic[k]] *= 1.0 - p->flow.braking;
 }
 
 static fw_command fw_present_command(const fw_model *m, const fw_moment *p)
@@ -555,6 +561,8 @@ static void fw_react(const fw_model *m, fw_moment *p)
 {
     int k;
     for (k = 0; k < fw_turning_forces(m); k++) fw_add_lever_moment(m, k, fw_point_force(m, p->column, k), NULL, p->column);
+    if (m->d.blade_pitch.row)
+        p->column[m->d.rotor.column[ROTOR_PITCH]] += fw_split_pitch(&m->d.blade_pitch, fw_extra(m, X_AZIMUTH), p->column, p->flow.deviation);
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
     fw_add_drag(m, p->sensed + SENSED_DRAG, m->signal + m->d.columns, 1.0, p->column);
@@ -840,7 +848,10 @@ static const char *fw_motion_outside(fw_model *m)
 static const char *fw_rotor_outside(const fw_model *m)
 {
     const fw_data *d = &m->d;
+    int k;
     if (!d->has_rotor) return NULL;
+    for (k = 0; k < FW_BLADES; k++)
+        if (fabs(m->now.flow.deviation[k]) > FW_PITCH_DEVIATION) return "The pitch of a blade differs by more than 6 deg from the mean of the blades.";
     if (fw_extra(m, X_SPEED) > d->range.overspeed) return "The rotor exceeds the speed at which a turbine shuts down.";
     if (!fw_in_table(&d->rotor.torque, m->now.flow.ratio, m->now.flow.pitch)) return "The tip-speed ratio or the blade pitch has left the rotor table.";
     if (m->now.flow.braking == 0.0 && fw_extra(m, X_SPEED) < 0.5 * fw_scheduled(m, d->rotor.speed, 0))
@@ -918,12 +929,13 @@ static double fw_line_drag_tension(fw_model *m, int k, const double *change)
     return gain * change[fast] - change[surplus] + (gain > -fabs(growth) && envelope > 0.0 ? slope * x * (x * change[fast] + y * change[quadrature]) / envelope : 0.0);
 }
 
-/* The root moment BLADE_EDGE or BLADE_FLAP of a rigid blade 1, from the air, its inertia and its weight. */
-static double fw_rigid_root_moment(const fw_model *m, const fw_moment *p, int component)
+/* The root moment BLADE_EDGE or BLADE_FLAP of a rigid blade, counted from 0, from the air, its inertia and its weight. */
+static double fw_rigid_root_moment(const fw_model *m, const fw_moment *p, int component, int blade)
 {
     const fw_rotor *r = &m->d.rotor;
     const fw_blade *b = &m->d.blade;
-    const double speed = fw_extra(m, X_SPEED), azimuth = fw_extra(m, X_AZIMUTH), pitch = p->flow.pitch;
+    const double speed = fw_extra(m, X_SPEED), azimuth = fw_blade_azimuth(fw_extra(m, X_AZIMUTH), blade);
+    const double pitch = p->flow.pitch + p->flow.deviation[blade];
     const double in_plane = p->column[r->column[ROTOR_MOMENT]] / FW_BLADES
                             - b->inertia * p->rate[X_SPEED]
                             + b->weight * cos(b->tilt) * sin(azimuth);
@@ -940,8 +952,18 @@ static double fw_braking_output(const fw_model *m, int row, double linear)
     const fw_moment *now = &m->now;
     int k;
     for (k = BLADE_EDGE; k <= BLADE_FLAP; k++)
-        if (m->d.blade.row[k] == row) return fw_blend(linear, fw_rigid_root_moment(m, now, k), now->flow.braking);
+        if (m->d.blade.row[k] == row) return fw_blend(linear, fw_rigid_root_moment(m, now, k, 0), now->flow.braking);
     return m->d.blade.row[BLADE_PITCH] == row ? now->flow.pitch : linear;
+}
+
+/* The root moment BLADE_EDGE or BLADE_FLAP of a blade, counted from 0, with an individual pitch. */
+static double fw_root_moment(fw_model *m, int component, int blade)
+{
+    const int *part = m->d.blade_pitch.part + MULTI_BLADE_PARTS * component;
+    const double azimuth = fw_blade_azimuth(fw_extra(m, X_AZIMUTH), blade);
+    const double linear = fw_linear_output(m, part[0]) + fw_linear_output(m, part[1]) * cos(azimuth) + fw_linear_output(m, part[2]) * sin(azimuth);
+    const double braking = m->now.flow.braking;
+    return braking > 0.0 ? fw_blend(linear, fw_rigid_root_moment(m, &m->now, component, blade), braking) : linear;
 }
 
 /* One output. Only the rows that the importer asks for are computed. */
@@ -956,6 +978,8 @@ static double fw_output(fw_model *m, int row)
             const fw_leg_inputs in = fw_legs_at(m, &m->now);
             return fw_leg_output(&m->d.legs, &in, k);
         }
+    for (k = 0; k < FW_BLADES * ROOT_MOMENTS && m->d.blade_pitch.row; k++)
+        if (m->d.blade_pitch.row[k] == row) return fw_root_moment(m, k % ROOT_MOMENTS, k / ROOT_MOMENTS);
     for (k = 0; k < t->outputs && fw_mooring_is_nonlinear(m); k++)
         if (t->row[k] == row) value += fw_mooring_load(t, m->now.sensed + SENSED_POSITION, 6 + k) - fw_row(m, t->linear_row[6 + k]);
     for (k = 0; k < fw_lines_with_drag(m); k++)

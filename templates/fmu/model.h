@@ -2,6 +2,7 @@
 #ifndef FOWTIO_MODEL_H
 #define FOWTIO_MODEL_H
 
+#include "blade_pitch.h"
 #include "controller.h"
 #include "drag.h"
 #include "legs.h"
@@ -91,6 +92,7 @@ typedef struct {
     fw_periodic periodic;
     fw_rotor rotor;
     fw_blade blade;
+    fw_blade_pitch blade_pitch;
     fw_controller controller;
     fw_range range;
 } fw_data;
@@ -237,6 +239,7 @@ static int fw_load(fw_file *f, fw_data *d)
     d->has_rotor = fw_find_record(f, "rotor.column") != NULL;
     if (d->has_rotor) fw_load_rotor(f, d->columns, d->points, &d->rotor);
     if (d->has_rotor && fw_find_record(f, "blade.row")) fw_load_blade(f, d->rows, &d->blade);
+    if (d->has_rotor && fw_find_record(f, "blade_pitch.row")) fw_load_blade_pitch(f, d->columns, d->rows, d->points, &d->blade_pitch);
     if (d->has_rotor && fw_find_record(f, "control.start")) fw_load_controller(f, d->columns, d->points, &d->controller);
     d->range.row = -1;
     if (fw_find_record(f, "range.row")) fw_load_range(f, d, &d->range);

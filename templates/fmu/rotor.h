@@ -8,7 +8,7 @@
 #define FW_WAKE_ITERATIONS 3
 #define FW_BRAKING_BEGINS 0.02 /* negative torque coefficients; power production has up to +0.07 */
 #define FW_BRAKING_FULL 0.06
-#define FW_BLADES 3.0 /* other rotors have no outputs of root moments */
+#define FW_BLADES 3 /* other rotors have no outputs of root moments */
 
 /* One quantity on a uniform grid of tip-speed ratio and blade pitch. */
 typedef struct {
@@ -41,7 +41,8 @@ typedef struct {
 /* The condition in which the rotor's tables were read. */
 typedef struct {
     double ratio, pitch, pressure;
-    double braking; /* see fw_braking */
+    double braking;              /* see fw_braking */
+    double deviation[FW_BLADES]; /* of each blade's pitch from `pitch` */
 } fw_rotor_flow;
 
 static void fw_load_table(fw_file *f, const char *group, fw_table *t)

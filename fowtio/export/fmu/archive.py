@@ -12,6 +12,7 @@ from pathlib import Path
 import fowtio
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import ModelError
+from fowtio.export.fmu.blade_pitch import MOMENT_NAMES, OFFSET_NAMES
 from fowtio.export.fmu.description import Description, FmuVariable
 from fowtio.export.fmu.names import BASE_UNITS, unit_definition
 from fowtio.export.fmu.reference import reference_files
@@ -243,6 +244,8 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
         "Generator.Power",
         "Nacelle.AccelerationFA",
         "Wind.RelativeSpeed",
+        *OFFSET_NAMES,
+        *MOMENT_NAMES,
     )
 
     groups = [

@@ -18,6 +18,7 @@ from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
 from fowtio.export.fmu.archive import add_accuracy, write_fmu
+from fowtio.export.fmu.blade_pitch import PITCH_OFFSETS
 from fowtio.export.fmu.build_tables import longest_substep, nominal_wind
 from fowtio.export.fmu.description import EXTRA_GROUPS, GROUPS, Description, describe
 from fowtio.export.fmu.linear_model import Linearised, linearise
@@ -35,6 +36,7 @@ from fowtio.export.fmu.trials.suite import (
     trial_alerts,
 )
 from fowtio.export.state_space.alerts import stability_alerts
+from fowtio.export.state_space.individual_pitch import INDIVIDUAL_PITCH
 from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import all_alerts
@@ -150,6 +152,7 @@ def export_fmu(
         Groups of inputs: "elevation", "wave_force", "sea", "wind", "turbulence", "rotor",
         "platform_force" and "tower_force". The default is all that the load case can have.
         "line_failure" adds the inputs Mooring.Failed[k] to these, or to the default.
+        "individual_pitch" likewise adds a pitch input for each blade, with `controller` "none".
     controller : str
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.
@@ -472,6 +475,8 @@ def _input_group(column: str) -> str:
     """Return the group of an input of the state space; empty for a signal inside the FMU."""
     if column in ("blade_pitch", "generator_torque"):
         return "rotor"
+    if column in PITCH_OFFSETS:
+        return INDIVIDUAL_PITCH
     if column in WINDS:
         return "wind"
     known = ("elevation", "wave_force", "platform_force", "tower_force", "point")

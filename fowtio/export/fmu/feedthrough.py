@@ -12,14 +12,16 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
+from fowtio.export.fmu.blade_pitch import BLADE_MOMENTS, PITCH_OFFSETS, composed_moments
 from fowtio.export.fmu.names import COMMANDS, LINE_FAILURE, MEASURED_WIND, STATUS
 from fowtio.export.fmu.tables import FmuTables
+from model.state_space.cyclic_pitch import CYCLIC_PITCH
 from model.state_space.equations import WINDS
 from model.state_space.ports import WAVE_FORCES
 from model.state_space.state_space import StateSpace
 
 _AERODYNAMIC = ("rotor_thrust", "RtAeroMxh")
-_ROOT_MOMENTS = ("RootMxb1", "RootMyb1")
+_ROOT_MOMENTS = ("RootMxb1", "RootMyb1", *BLADE_MOMENTS)
 
 
 def changed_columns(columns: Sequence[str], inputs: Sequence[str], tables: FmuTables) -> np.ndarray:
@@ -37,7 +39,7 @@ def direct_outputs(
     for output, *parts in _composed_outputs(tables):
         reads[rows.index(output)] |= reads[np.isin(rows, parts)].any(axis=0)
 
-    blade_pitch = np.isin(columns, "blade_pitch")
+    blade_pitch = np.isin(columns, ["blade_pitch", *CYCLIC_PITCH])
     in_shutdown = np.zeros_like(reads)
     if tables.rotor is not None and tables.rotor.blade is not None:
         # In a shutdown, the root moments are those of a rigid blade, which the rotor accelerates.
@@ -50,7 +52,8 @@ def direct_outputs(
 
     # The status judges waves, wind and rotor. Forces reach it only through the motion.
     direct[np.isin(rows, STATUS)] = [
-        _is_wave(name) or name in (*WINDS, MEASURED_WIND, "blade_pitch") for name in inputs
+        _is_wave(name) or name in (*WINDS, MEASURED_WIND, "blade_pitch", *PITCH_OFFSETS)
+        for name in inputs
     ]
     if tables.legs is not None and tables.mooring is not None:
         # The first failure replaces the model of all lines, which has a range of its own.
@@ -80,6 +83,8 @@ def _changed_by(column: str, tables: FmuTables) -> Iterator[str]:
         if tables.turbulence is not None:  # a supplied wind ends it, which also changes the drag
             yield from tables.turbulence.points[0].columns
             yield from WAVE_FORCES if tables.drag is not None else ()
+    if column in PITCH_OFFSETS:
+        yield from (*_changed_by("blade_pitch", tables), *CYCLIC_PITCH)
     if tables.rotor is not None:
         if column in ("wind", MEASURED_WIND, "blade_pitch"):
             yield from _AERODYNAMIC
@@ -91,6 +96,8 @@ def _composed_outputs(tables: FmuTables) -> Iterator[Sequence[str]]:
     """Yield each output that the runtime composes of others, followed by these."""
     if tables.periodic is not None:
         yield from tables.periodic.blade
+    if tables.blade_pitch is not None:
+        yield from composed_moments()
     if tables.line_drag is not None:
         lines = tables.line_drag[0]
         parts = np.reshape(lines.filtered_names, (-1, len(lines.outputs))).tolist()

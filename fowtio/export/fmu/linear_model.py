@@ -15,6 +15,7 @@ from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, as
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import CheckError, FowtioError, ModelError
+from fowtio.export.fmu.blade_pitch import BladePitchTable, with_blade_signals
 from fowtio.export.fmu.build_tables import (
     build_tables,
     hull_exciting_drag,
@@ -34,6 +35,7 @@ from fowtio.export.state_space.fit import (
     solved_case,
     with_resolved_loads,
 )
+from fowtio.export.state_space.individual_pitch import INDIVIDUAL_PITCH, why_no_individual_pitch
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import operating_point_alerts, require_stable
 from model.dynamics.dofs import reindex
@@ -42,6 +44,7 @@ from model.hydro.drag.linearisation import follows_water
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.sections import anchor_tensions
 from model.state_space import ports
+from model.state_space.cyclic_pitch import CYCLIC_PITCH, with_cyclic_pitch
 from model.state_space.excitation import LONG_SHIFT, WaveForce
 from model.state_space.exciting_drag import (
     drag_growth,
@@ -186,6 +189,8 @@ def linearise(
         solved[case_index] = replace(
             solved[case_index], waves=with_exciting_drag(solved[case_index].waves)
         )
+    if INDIVIDUAL_PITCH in groups:
+        solved = [replace(each, equations=with_cyclic_pitch(each.equations)) for each in solved]
     # Only their linearised drag differs; `growth` is its relative change at each wind speed.
     growth = [_drag_growth(at_speed, solved[case_index]) for at_speed in solved]
     columns = heading_columns("elevation", headings, solved[case_index].waves.heading)
@@ -238,6 +243,10 @@ def linearise(
         drift = _drift_form(solved[case_index].result, reductions[case_index], columns)
         spaces = list(map(drift.with_signals, spaces))
         tables = replace(tables, drift=drift)
+    if INDIVIDUAL_PITCH in groups:
+        spaces = list(map(with_blade_signals, spaces))
+        wind = [each.equations.system.linear_turbine.cyclic_pitch_wind for each in solved]
+        tables = replace(tables, blade_pitch=BladePitchTable(np.array(wind)))
     return Linearised(
         solved=tuple(solved),
         case_index=case_index,
@@ -280,6 +289,8 @@ def _input_groups(
     if case.wind_speed == 0:
         remedy = "has no wind; choose a load case in wind with --case"
         reasons = dict.fromkeys(("wind", "turbulence", "rotor"), remedy)
+    if reason := why_no_individual_pitch(point, case) or reasons.get("rotor"):
+        reasons[INDIVIDUAL_PITCH] = reason
     for group in inputs or ():
         if group in reasons:
             raise ModelError(
@@ -288,6 +299,8 @@ def _input_groups(
     wanted = set(("all",) if inputs is None else inputs)
     if "all" in wanted or (wanted and wanted <= set(EXTRA_GROUPS)):
         wanted.update(GROUPS)
+    if INDIVIDUAL_PITCH in wanted:  # its inputs are offsets from the collective pitch
+        wanted.add("rotor")
     return tuple(g for g in (*GROUPS, *EXTRA_GROUPS) if g in wanted and g not in reasons)
 
 
@@ -444,6 +457,8 @@ def _state_space(
     inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
     if point.controlled is not None:
         inputs += ports.rotor_ports(system, mean, point.controlled.rotor)
+    if INDIVIDUAL_PITCH in groups:
+        inputs += [Port(name=n, unit=unit, acts={n: 1.0}) for n, unit in CYCLIC_PITCH.items()]
     inputs += ports.force_ports(
         equations, point.structure, point.turbine_channels, groups, attached, mean
     )

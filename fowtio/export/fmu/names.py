@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from fowtio.export.fmu.blade_pitch import BLADE_MOMENTS, PITCH_OFFSETS
 from fowtio.formats.units import from_si
 from model.catalogue import Location, definition
 
@@ -57,6 +58,7 @@ _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
     "elevation": ("Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"),
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
+    **PITCH_OFFSETS,
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
     COMMAND_MODE: (
         "Generator.CommandMode",
@@ -133,6 +135,8 @@ def output_name(name: str) -> tuple[str, str, str]:
     """
     if name in _SIGNALS:
         return *_SIGNALS[name], ""
+    if name in BLADE_MOMENTS:
+        return BLADE_MOMENTS[name]
     channel = definition(name)
     if channel.location is Location.POINT:
         return channel.fmu_name, f"{channel.label}, in global axes (channel {name})", name

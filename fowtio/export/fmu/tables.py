@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from fowtio.export.fmu.blade_pitch import BladePitchTable
 from model.conventions import frozen, turn_about_z
 from model.environment.sea import SeaState
 from model.hydro.qtf import QTF
@@ -270,6 +271,8 @@ class FmuTables:
     wind_filter : (k, 3) array
         Time constants of `model.state_space.wind_filter` at each operating point [s]. The FMU
         then takes the wind measured at the hub.
+    blade_pitch : BladePitchTable
+        If each blade has a pitch of its own.
     """
 
     sea: SeaTable | None = None
@@ -285,6 +288,7 @@ class FmuTables:
     line_drag: tuple[LineDrag, ...] | None = None
     wind_filter: np.ndarray | None = None
     valid_range: ValidRange | None = None
+    blade_pitch: BladePitchTable | None = None
 
     @property
     def controlled(self) -> bool:

@@ -98,6 +98,8 @@ def model_arrays(d: Description) -> dict:
         )
     if forces := turning_forces(d.rows):
         out |= grouped("lever", _levers(d, forces))
+    if tables.blade_pitch is not None:
+        out |= grouped("blade_pitch", tables.blade_pitch.arrays(d.columns, d.rows))
     out |= _variables(d) | _wind(d)
     for group, table, arrays_of in (
         ("sea", tables.sea, _sea),

@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
+from fowtio.export.fmu.blade_pitch import PITCH_OFFSETS
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, LINE_FAILURE, MEASURED_WIND, input_name
 from fowtio.export.fmu.simulation.runner import Runner
@@ -24,7 +25,7 @@ from model.dynamics.dofs import platform_matrix, reindex
 from model.froude import frequency_factor
 from model.mooring.channels import is_tension
 from model.state_space import ports
-from model.state_space.equations import WINDS, LinearEquations
+from model.state_space.equations import LinearEquations
 from model.state_space.rational import frequency_response
 from model.state_space.sensitivity import largest_of_unit
 from model.state_space.wind_filter import filter_response
@@ -61,13 +62,18 @@ class InputResponse:
 
 
 def input_trial(bench: Bench) -> Iterator[TrialFinding]:
-    """Oscillate every input but commands and failures, and yield the largest errors."""
+    """Oscillate all inputs but commands, failures and pitch offsets; yield the largest errors."""
     description = bench.description
     # These are the names that the FMU's inputs have in the state space.
     columns = [description.columns[k] for k in description.input_column]
     columns = [column for column in columns if not column.startswith(LINE_FAILURE)]
-    if driven := [column for column in columns if column not in COMMANDS]:
-        yield _finding("response to each input", _oscillation_errors(bench, driven))
+    if driven := [column for column in columns if column not in (*COMMANDS, *PITCH_OFFSETS)]:
+        yield oscillation_finding("response to each input", bench, driven)
+
+
+def oscillation_finding(name: str, bench: Bench, columns: list[str]) -> TrialFinding:
+    """Return the finding of a trial in which some inputs of the state space oscillate in turn."""
+    return _finding(name, _oscillation_errors(bench, columns))
 
 
 def command_trial(bench: Bench) -> Iterator[TrialFinding]:
@@ -315,7 +321,7 @@ def _input_loads(
             loads[name] = reindex(filtered, (*waves.names[:6], *fit.extra_load_names), names)
 
     # Wind inputs, then blade pitch and generator torque.
-    loads.update(zip(WINDS, np.moveaxis(equations.wind_loads(omega), -1, 0), strict=True))
+    loads.update(zip(equations.winds, np.moveaxis(equations.wind_loads(omega), -1, 0), strict=True))
     if linearised.tables.wind_filter is not None:
         averaging = filter_response(linearised.tables.wind_filter[linearised.case_index], omega)
         loads[MEASURED_WIND] = averaging[:, None] * loads["wind"]

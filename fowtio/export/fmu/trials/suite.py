@@ -12,6 +12,7 @@ from fowtio.export.fmu.description import Description
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import Bench, ChannelError, TrialFinding, largest_errors
+from fowtio.export.fmu.trials.blade_pitch import blade_pitch_trial
 from fowtio.export.fmu.trials.inputs import command_trial, input_trial
 from fowtio.export.fmu.trials.load_case import load_case_trial
 from fowtio.export.fmu.trials.moorings import failure_trial, mooring_trial
@@ -39,6 +40,7 @@ THOROUGH: tuple[Trial, ...] = (
     *BRIEF,
     drift_trial,
     input_trial,
+    blade_pitch_trial,
     command_trial,
     release_trial,
 )
