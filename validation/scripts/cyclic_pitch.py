@@ -19,6 +19,7 @@ import fowtio
 from fowtio.atomic import write_file
 from fowtio.export.fmu.runtime.binary import compile_library, find_compiler, this_platform
 from fowtio.export.state_space.model import LinearModel
+from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.openfast.edit import set_channels, set_values
 from fowtio.formats.units import channel_unit
 from fowtio.openfast.runs import find_program, record, run_all, write_runs
@@ -36,6 +37,7 @@ STEP = 0.1  # s
 PARTS = ("cosine", "sine")
 ROTOR, YAW_BEARING = ["tilt_moment", "yaw_moment"], ["YawBrMyp", "YawBrMzp"]
 _BLADES = (1, 2, 3)
+_NO_WATER = dict.fromkeys(("CompSeaSt", "CompHydro", "CompMooring"), "0")
 _CYCLIC_PITCH = [f"blade_pitch_{part}" for part in PARTS]
 _MULTI_BLADE = {  # the state space's names of the cosine and sine parts of OpenFAST's channels
     "BldPitch": _CYCLIC_PITCH,
@@ -82,11 +84,18 @@ def run_openfast(study: str, folder: Path) -> pd.DataFrame:
     """Run the load cases of a study at constant rotor speed, and return their `stage_changes`."""
     library = compiled_controller(folder)
     plan = stored_plan(transient=0.0, duration=3 * STAGE, step=STEP, library=library)
-    _, runs = write_runs(fowtio.load(FOLDER / f"{study}.fowt"), folder, plan)
+    source = fowtio.load(FOLDER / f"{study}.fowt")
+    _, runs = write_runs(source, folder, plan)
+    switches = {"GenDOF": "False"}
+    if source.dofs is not None:  # OpenFAST also locks the heave, and so runs without water
+        switches |= {flag: str(dof in source.dofs) for dof, flag in STRUCTURE_FLAGS.items()}
+        switches["PtfmHvDOF"] = "False"
     of_blades = [f"{name}{k}" for name in _MULTI_BLADE for k in _BLADES]
     for run in runs:
-        elastodyn = folder / run.name / "ED.dat"
-        text = set_values(elastodyn.read_text("utf-8"), {"GenDOF": "False"})
+        main_file, elastodyn = folder / run.name / "main.fst", folder / run.name / "ED.dat"
+        if source.dofs is not None:
+            write_file(main_file, set_values(main_file.read_text("utf-8"), _NO_WATER))
+        text = set_values(elastodyn.read_text("utf-8"), switches)
         write_file(elastodyn, set_channels(text, ["Azimuth", *YAW_BEARING, *of_blades]))
     run_all(runs, folder, find_program(None), jobs=1)
     changes = {run.case.name: recorded_changes(record(folder, run)) for run in runs}

@@ -15,6 +15,7 @@ import fmpy
 import numpy as np
 import pytest
 
+import fowtio
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.runtime.arrays import model_arrays, pack_arrays
 from fowtio.export.fmu.runtime.binary import find_compiler, runtime_sources
@@ -112,6 +113,24 @@ def test_many_instances_of_a_whole_model(parked, sanitized, tmp_path):
     grown = int(_output(program, token, "2000", resources, MALLOC_MMAP_THRESHOLD_="131072"))
     print(f"2,000 instances: {grown} kB")
     assert grown < 200  # kB: sixteen bytes are kept of each, 32 allocated
+
+
+@pytest.mark.slow
+def test_an_individual_pitch_with_sound_and_damaged_data(oc4_folder, sanitized, tmp_path):
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
+    options = {"inputs": ["wind", "individual_pitch"], "controller": "none", "wind_speeds": []}
+    exported = fowtio.export_fmu(model, tmp_path, check=None, **options)
+    d = exported.description
+    resources = _resources(exported.files["2.0"], tmp_path)
+    _output(sanitized, d.token, "3", resources, ASAN_OPTIONS="detect_leaks=0")
+    folders = []
+    for k, (name, damaged) in enumerate(_damaged(model_arrays(d))):
+        if name.startswith("blade_pitch"):
+            folders.append(tmp_path / f"{k}_{name}")
+            folders[-1].mkdir()
+            (folders[-1] / "model.bin").write_bytes(pack_arrays(d.token, damaged))
+    loaded = int(_output(sanitized, d.token, "0", *folders, ASAN_OPTIONS="detect_leaks=0"))
+    assert 0 < loaded < len(folders)
 
 
 def _damaged(arrays: dict):
