@@ -20,7 +20,7 @@ from model.conventions import freeze
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.frequencies import midpoints
 from model.froude import frequency_factor
-from model.state_space.equations import LinearEquations
+from model.state_space.equations import WINDS, LinearEquations
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
 PHASE_WEIGHT = 0.02 / np.radians(2.0)
@@ -230,11 +230,12 @@ def response_sensitivity(
     _, damped_gain = equations.responses(omega, _CHANNEL_LOSS)
     damped_motion, _ = equations.responses(omega, _PLATFORM_LOSS)
 
-    # The channels in waves, and under the wind speed, which is the first wind input.
+    # The channels in waves, and under the wind speed, and under any cyclic pitch after the `WINDS`.
     # A response counts only where it is large enough and `smooth`, without a sharp resonance.
     # `used` marks the responses that count anywhere, and `inverse` is 1 / response where they do.
     gains, motions, inverses = [], [], []
-    for loads in (wave_loads[..., None], equations.wind_loads(omega)[..., :1]):
+    winds = np.moveaxis(equations.wind_loads(omega), -1, 0)[..., None]
+    for loads in (wave_loads[..., None], winds[0], *winds[len(WINDS) :]):
         exact = (gain @ loads)[..., 0]
         smooth = _smooth(exact, (damped_gain @ loads)[..., 0])
         used, inverse = _relevant(exact, smooth, equations.outputs.units, at_nodes)
