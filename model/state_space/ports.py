@@ -102,7 +102,11 @@ def floater_space(
     hull_loads = HULL_LOADS if equations.moving_base else {}
     # The plant joins the structure and all fits. `loaded` makes each load a further input.
     plant = reduction.connected(
-        WINDS, equations.steady_wind_loads, rotor=None, sensors=hull_loads | motions, loaded=True
+        equations.winds,
+        equations.steady_wind_loads,
+        rotor=None,
+        sensors=hull_loads | motions,
+        loaded=True,
     )
 
     # The last outputs of the plant are the motions, from which the kinematic outputs follow.

@@ -191,6 +191,7 @@ SHORT_FORMS = [
         writes=["out.png"],
         exit_status=3,  # two hulls and four frequencies cannot hold 1 %
     ),
+    ShortForm("cyclic_pitch", "5 MW, rigid 14 # # # # # # #", {"STUDIES": ["5mw_rigid"]}),
     ShortForm("decks_in_openfast . out", "ran 10 s", prepare=list_one_deck, openfast=True),
     ShortForm(
         f"dirlik {OC4}/oc4.fowt sardinia",
@@ -239,6 +240,16 @@ SHORT_FORMS = [
         "events out",
         constants={"IN_WIND": [], "PLAN": "replace(PLAN, transient=1.0, duration=12.0)"},
         writes=["validation/events/oc4_gust_shutdown.outb"],
+        openfast=True,
+    ),
+    ShortForm("line_failures", "semi calm 3 # # # # # #", {"FAILURES": "FAILURES[:1]"}),
+    ShortForm(
+        "line_failures out",
+        constants={
+            "FAILURES": "FAILURES[:1]",
+            "PLAN": "replace(PLAN, transient=1.0, duration=2.0)",
+        },
+        writes=["validation/events/line_failure/semi_calm_3.outb"],
         openfast=True,
     ),
     ShortForm(

@@ -18,6 +18,7 @@ from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
 from fowtio.export.fmu.archive import add_accuracy, write_fmu
+from fowtio.export.fmu.blade_pitch import PITCH_OFFSETS
 from fowtio.export.fmu.build_tables import longest_substep, nominal_wind
 from fowtio.export.fmu.description import EXTRA_GROUPS, GROUPS, Description, describe
 from fowtio.export.fmu.linear_model import Linearised, linearise
@@ -36,6 +37,7 @@ from fowtio.export.fmu.trials.suite import (
 )
 from fowtio.export.state_space.alerts import stability_alerts
 from fowtio.export.state_space.fit import on_moving_base
+from fowtio.export.state_space.individual_pitch import INDIVIDUAL_PITCH
 from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import all_alerts
@@ -153,8 +155,9 @@ def export_fmu(
     inputs : sequence of str, optional
         Groups of inputs: "elevation", "wave_force", "sea", "wind", "turbulence", "rotor",
         "platform_force" and "tower_force". The default, "all", is those that the load case can
-        have. "motion", "individual_pitch" and "line_failure" come only on request; without any of
-        the former, they add to "all". "motion" gives the turbine alone, on a moving base.
+        have. Three more come only on request, and add to "all" unless another is named: "motion"
+        gives the turbine alone on a moving base, "individual_pitch" a pitch input for each blade,
+        and "line_failure" the inputs Mooring.Failed[k].
     controller : str
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.
@@ -506,6 +509,8 @@ def _input_group(column: str) -> str:
     """Return the group of an input of the state space; empty for a signal inside the FMU."""
     if column in ("blade_pitch", "generator_torque"):
         return "rotor"
+    if column in PITCH_OFFSETS:
+        return INDIVIDUAL_PITCH
     if column in WINDS:
         return "wind"
     if column in BASE_INPUTS:
