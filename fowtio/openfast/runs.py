@@ -590,7 +590,10 @@ def _remedy(log: str) -> str:
             "for ROSCO 2.10, which make openfast installs; name another version with --library."
         )
     if "Detached line" in log and "NaN" in log:
-        return "The loose end of the failed line has made MoorDyn unstable. Lower dtM in its file."
+        return (
+            "MoorDyn has become unstable after the failure, as it can with a loose rope. Lower "
+            "cBot or dtM in its file, or shorten --duration."
+        )
     if "Grid too small in Y" in " ".join(log.split()):
         return "The rotor left the wind field sideways. Increase --clearance."
     if "Tower strike" in " ".join(log.split()):

@@ -35,6 +35,9 @@ FAILURES = (  # the study, its load case, and the line
     ("rope", "op", 8),
 )
 PLAN = Plan(transient=100.0, duration=200.0)
+_ROPE_DURATION = 90.0  # s; soon after it, the state of MoorDyn's loose rope becomes NaN
+_PERIOD = 200.0  # s, of the waves
+_MARGIN = 20.0  # s at the end of a record, whose loads depend on the waves after it
 _EVERY = 5  # output steps of OpenFAST, of which one is stored
 _MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmYaw")
 
@@ -42,6 +45,8 @@ _MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmYaw")
 def write_record(folder: Path, floater: str, case: str, line: int) -> None:
     """Run a failure as `fowtio openfast` does, and store some channels from the start on."""
     plan = replace(PLAN, cases=[case], event=LineFailure(line))
+    if floater == "rope":
+        plan = replace(plan, duration=_ROPE_DURATION)
     _, runs = write_runs(fowtio.load(FOLDER / f"{floater}.fowt"), folder, plan)
     run_all(runs, folder, find_program(None), jobs=1)
     store(fowtio.read_timeseries(record(folder, runs[0])), floater, case, line)
@@ -75,11 +80,13 @@ def peaks(floater: str, case: str, line: int) -> tuple[FailurePeaks, FailurePeak
             model, folder, case=case, inputs=groups, wind_speeds=[], check=None
         )
         with Runner(exported.files["2.0"]) as runner:
-            # The FMU needs the waves in advance, so it starts before the record and ends sooner.
+            # The FMU needs the waves in advance, so it starts before the record. The waves repeat.
             step, lead = reference.time[1], runner.constant("Wave.TimeShift")
-            time = reference.time - lead
+            time = np.arange(-lead, reference.time[-1] - _MARGIN, step)
+            first = reference.time < _PERIOD
+            waves = reference.time[first], reference.channel("Wave1Elev")[first]
             inputs = {
-                "Wave.Elevation": reference.channel("Wave1Elev"),
+                "Wave.Elevation": np.interp(time + lead, *waves, period=_PERIOD),
                 f"Mooring.Failed[{line}]": time > event.time - step / 2,
             }
             values = runner.run(len(time) - 1, step, inputs, [output_name(n)[0] for n in names])
