@@ -1,6 +1,7 @@
-"""Events that begin at time zero: a release, a change of the wind, a shutdown or a line failure.
+"""Events that begin at time zero: a release, a wind, a shutdown, a line failure or a motion.
 
-An event is one value, which `fowtio.simulate` and the runs of OpenFAST both take.
+An event is one value, which `fowtio.simulate` and the runs of OpenFAST both take. Only a prescribed
+motion cannot be run in OpenFAST.
 """
 
 from __future__ import annotations

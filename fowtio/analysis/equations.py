@@ -125,6 +125,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         system,
         surface_drag=model.surface_drag,
         constrained=locked_offsets,
+        moving_base=model.moving_base,
         reference_point=tuple(model.reference_point),
         dampers=moving_masses,
         hull=hull,

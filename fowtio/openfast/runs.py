@@ -29,6 +29,7 @@ from fowtio.errors import ModelError
 from fowtio.events import (
     EVENT_STEP,
     Event,
+    PlatformMotion,
     Release,
     event_case,
     event_duration,
@@ -154,6 +155,10 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         records of another input.
     """
     require_whole_deck(study)
+    if isinstance(plan.event, PlatformMotion):
+        raise ModelError(
+            "ElastoDyn takes no prescribed motion of the platform; use fowtio simulate"
+        )
     model = build(study)
     source = source_of(model)
     assert source is not None

@@ -15,7 +15,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.events import PlatformMotion
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.names import STATUS, output_name
-from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, inputs_in_motion
+from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, run_in_motion
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.series.channels import WIND
 from model.state_space.moving_base import turbine_outputs
@@ -44,9 +44,8 @@ def motion_response(
             check=None,
         )
         with Runner(exported.files["2.0"]) as runner:
-            inputs, earlier = inputs_in_motion(runner, motion, step, steps, {}, {})
             variables = [output_name(name)[0] for name in names]
-            values = runner.run(earlier + steps, step, inputs, variables, first=earlier)
+            values = run_in_motion(runner, motion, steps, step, {}, variables, {})
 
     # The status must not be interpolated, and the FMU's log gives its reason.
     *series, in_range = values.T

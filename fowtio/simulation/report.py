@@ -14,7 +14,7 @@ import scipy
 from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import safe_name
-from fowtio.events import Event, LineFailure, Release
+from fowtio.events import Event, LineFailure, PlatformMotion, Release
 from fowtio.export.fmu.omissions import has_waves
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.table import write_series_csv
@@ -64,8 +64,12 @@ def event_document(
     water = f"the waves of load case {case.name}" if has_waves(case) else "still water"
     title = f"{event.name.replace('_', ' ').capitalize()}, starting in {wind} and {water}"
 
-    # The summary and the figure show the released motions and the main channels.
-    wanted = [MOTION_CHANNELS[dof][0] for dof in released]
+    moved = released
+    if isinstance(event, PlatformMotion):
+        moved, title = event.dofs, f"Prescribed {', '.join(event.dofs)} in {wind}"
+
+    # The summary and the figure show the released or prescribed motions and the main channels.
+    wanted = [MOTION_CHANNELS[dof][0] for dof in moved]
     wanted += peaks.channels if peaks else []
     wanted += [*_OF_ROTOR, *_OF_FLOATER] if case.wind_speed else _OF_FLOATER
     shown = [name for name in dict.fromkeys(wanted) if name in series.names]

@@ -52,8 +52,9 @@ def simulate(
     wind : path, optional
         A wind field of TurbSim (.bts, or .wnd with its .sum) that covers the rotor, and has the
         mean wind speed of the load case at the hub.
-    event : Release, OperatingGust, WindStep, UniformWind, Shutdown or LineFailure, optional
-        Of `fowtio.events`. It begins at time zero, in the random waves and the mean wind of the
+    event : an event of `fowtio.events`, optional
+        Release, OperatingGust, WindStep, UniformWind, Shutdown, LineFailure or PlatformMotion.
+        It begins at time zero, in the random waves and the mean wind of the
         load case, or in still water if `case` is omitted. The default duration suits the event,
         and nothing is to be discarded.
     progress : callable, optional

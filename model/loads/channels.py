@@ -675,7 +675,7 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     offset[angles], jacobian[angles, angles] = euler_angles(offset[angles])
     for dof, value, row in zip(PLATFORM_DOFS, offset, jacobian @ base, strict=True):
         if dof in system.constrained:  # a motion that penalty springs hold is constant
-            means[dof], rows[dof] = system.constrained[dof], 0 * row
+            means[dof], rows[dof] = system.constrained[dof], system.moving_base * row
         elif dof in dofs:
             means[dof], rows[dof] = value, row
 

@@ -78,8 +78,6 @@ class LinearEquations:
         Rotor signals (frequencies, 5, 4 or 6) per `SENSED` and controls. None holds them constant.
     resonant : bool
         Whether the remainder resolves weakly damped resonances of mooring lines.
-    moving_base : bool
-        Whether the platform follows the `BASE_INPUTS`, instead of its own equations.
     """
 
     system: System
@@ -96,12 +94,16 @@ class LinearEquations:
     wind_lag: Transfer | None = None
     rotor: Transfer | None = None
     resonant: bool = False
-    moving_base: bool = False
 
     @property
     def dofs(self) -> tuple[str, ...]:
         """All degrees of freedom, including the massless signals of a rotor."""
         return self.system.dofs
+
+    @property
+    def moving_base(self) -> bool:
+        """Whether the platform follows the `BASE_INPUTS`, instead of its own equations."""
+        return self.system.moving_base
 
     @property
     def free_dofs(self) -> tuple[str, ...]:

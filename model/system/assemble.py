@@ -75,6 +75,8 @@ class System:
         Those of the parts that are moving dampers, for the loads in the tower.
     constrained : mapping of str to float
         Platform motions that penalty springs hold, with their values at the reference point.
+    moving_base : bool
+        Whether an export prescribes the platform's motions, including the `constrained` ones.
     reference_point : (3,) tuple of float
         The point of the platform at which they are held [m].
     hull : HullLoads or None
@@ -107,6 +109,7 @@ class System:
     user_forces: tuple[Force, ...] = ()
     dampers: tuple[DamperTerms, ...] = ()
     constrained: Mapping[str, float] = field(default_factory=dict)
+    moving_base: bool = False
     reference_point: tuple[float, ...] = (0.0, 0.0, 0.0)
     hull: HullLoads | None = None
     tower_base: TowerBase | None = None

@@ -16,6 +16,7 @@ _NOISE_MARGIN = 2.0  # on the noise level, so that hardly any band of pure noise
 _CONTINUATION = 100.0  # s before and after a record, in which its motion fades
 _FITTED = 60.0  # s at each end of a record, which give its prediction; they hold several waves
 _MEMORY = 15.0  # s of the prediction; it separates the modes of the tower from the waves
+_LEAST_NOISE = 1e-10  # of the power; without any noise, the prediction would amplify rounding
 
 
 def with_derivatives(position: NDArray, step: float, time: NDArray) -> NDArray:
@@ -72,9 +73,10 @@ def _burg(values: NDArray, order: int) -> NDArray:
     """
     forward = backward = values
     denominator = np.ones(1)
+    noise = _LEAST_NOISE * (values @ values)
     for _ in range(order):
         forward, backward = forward[1:], backward[:-1]
-        power = forward @ forward + backward @ backward
+        power = forward @ forward + backward @ backward + noise
         reflection = -2 * (forward @ backward) / power if power else 0.0
         forward, backward = forward + reflection * backward, backward + reflection * forward
         padded = np.append(denominator, 0.0)

@@ -193,12 +193,29 @@ def _write(path: Path, text: str) -> None:
     [
         pytest.param(name, marks=pytest.mark.slow if name in LONG_PYTHON else ())
         for name, path in PAGES.items()
-        if "```python" in path.read_text("utf-8") and name not in ("README", COUPLING, *TUTORIALS)
+        if "```python" in path.read_text("utf-8")
+        and name not in ("README", "fmu", COUPLING, *TUTORIALS)
     ],
 )
 @pytest.mark.extended
 def test_python_examples_run(name, examples):
     _run_python(name)
+
+
+@pytest.mark.extended
+def test_the_coupled_examples_of_the_fmu(examples):
+    """The hull in Python has the period of the floating FMU, despite its constant added mass."""
+    variables = _run_python("fmu")
+    fowtio.export_fmu(variables["model"], "free.fmu", case="storm", inputs=["sea"], check=None)
+    start = {"Sea.Hs": 0.0, "Initial.Pitch": np.radians(4.0)}
+    free = fowtio.simulate_fmu("free.fmu", duration=150.0, start=start, outputs=["Platform.Pitch"])
+
+    def period(pitch):
+        falling = np.flatnonzero(np.diff(np.sign(pitch)) < 0)
+        return np.diff(falling).mean()
+
+    expected = period(free.values[:, 0] - free.values[0, 0] + np.radians(4.0))
+    assert period(variables["pitch"]) == pytest.approx(expected, rel=0.02)
 
 
 @pytest.mark.skipif(installed_rosco() is None, reason="ROSCO is not installed")

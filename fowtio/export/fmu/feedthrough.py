@@ -91,7 +91,7 @@ def _changed_by(column: str, tables: FmuTables) -> Iterator[str]:
         if column in ("wind", MEASURED_WIND, "blade_pitch"):
             yield from _AERODYNAMIC
         if column in _BASE_MOTION:
-            yield from (*_AERODYNAMIC, SENSED_BLEND)
+            yield from (*_AERODYNAMIC, SENSED_BLEND, "GenSpeed", "generator_power")
         if column in ("generator_torque", *COMMANDS):
             yield from ("generator_torque", "generator_power")
 

@@ -13,6 +13,8 @@ from model.state_space.leg_tables import FailingMoorings, failing_moorings
 def require_lines(model: Model, moorings: bool) -> None:
     """Raise ModelError unless the model has lines, and the FMU is to contain these `moorings`."""
     refusal = "the inputs 'line_failure' cannot be given"
+    if model.moving_base:
+        raise ModelError(f"{refusal}: with a prescribed motion, the FMU has no mooring lines")
     if model.mooring is None:
         raise ModelError(f"{refusal}: the model has no mooring lines")
     if not moorings:

@@ -142,12 +142,11 @@ def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Respon
     `result` or a similar solution at the same operating point. A moving base keeps only the
     channels of the turbine.
     """
-    moving_base = result.model.moving_base
-    outputs = turbine_outputs(outputs) if moving_base else outputs
+    outputs = turbine_outputs(outputs) if result.model.moving_base else outputs
     system = result.point.system
     system = replace(system, rotor=result.rotor.response) if result.rotor else system
     channels = channel_response(outputs, response)
-    equations = replace(solved_equations(system, outputs, response), moving_base=moving_base)
+    equations = solved_equations(system, outputs, response)
     waves = wave_loads(equations, response, channels.to_wave)
     return SolvedCase(result=result, equations=equations, waves=waves, channels=channels)
 

@@ -133,6 +133,17 @@ def test_an_individual_pitch_with_sound_and_damaged_data(oc4_folder, sanitized, 
     assert 0 < loaded < len(folders)
 
 
+@pytest.mark.slow
+def test_a_moving_base_under_the_sanitizers(oc4_folder, sanitized, tmp_path):
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
+    exported = fowtio.export_fmu(model, tmp_path, inputs=["motion"], wind_speeds=[12], check=None)
+    resources = _resources(exported.files["2.0"], tmp_path)
+    grown = _output(
+        sanitized, exported.description.token, "3", resources, ASAN_OPTIONS="detect_leaks=0"
+    )
+    assert grown.strip().lstrip("-").isdecimal()  # it has reached its last line
+
+
 def _damaged(arrays: dict):
     """Yield a name and all arrays, with the named one missing, resized or out of range."""
     for name, values in arrays.items():

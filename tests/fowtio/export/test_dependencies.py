@@ -14,6 +14,9 @@ pytestmark = pytest.mark.extended
 CHANGES = {
     "m": (0.5, 15.0),
     "m/s": (1.5, 45.0),
+    "m/s2": (0.5, 15.0),
+    "rad/s": (0.01, 0.6),
+    "rad/s2": (0.01, 0.6),
     "1/s": (0.02, 0.6),
     "N": (1e5, 3e6, 1e12),
     "N.m": (5e3, 1.5e5, 1e14),
@@ -96,6 +99,16 @@ def test_an_operating_turbine(oc4_folder, tmp_path, controller):
     _assert_true(found, declared)
     assert ("Rotor.Thrust", "Wind.Speed") in found
     assert ("Generator.Power", "Wind.Speed") not in declared
+
+
+def test_a_moving_base(oc4_folder, tmp_path):
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
+    options = {"case": "op18", "inputs": ["motion", "wind"], "wind_speeds": [], "check": None}
+    exported = fowtio.export_fmu(model, tmp_path, **options)
+    found, declared = _found_and_declared(exported.files["2.0"], tmp_path, [{}])
+    assert found <= declared
+    assert ("Rotor.Thrust", "Platform.SurgeVelocity") in found
+    assert ("Turbine.ForceX", "Platform.SurgeAcceleration") in found
 
 
 def test_dynamic_lines_and_slow_drift(drifting, tmp_path):

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, inputs_in_motion, require_rates
+from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, require_rates, run_in_motion
 from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.input_table import read_input_table, table_inputs
 from fowtio.export.fmu.simulation.runner import Runner
@@ -129,12 +130,8 @@ def run_fmu(
         given = {*drive.inputs, *parameters}
         if given & COMMANDS and "Generator.CommandMode" not in given:
             log.warning("The command of the generator has no effect without Generator.CommandMode.")
-        signals, earlier = drive.inputs, 0
-        if motion is not None:
-            signals, earlier = inputs_in_motion(runner, motion, step, steps, signals, parameters)
-        values = runner.run(
-            earlier + steps, step, signals, names, parameters, controller=control, first=earlier
-        )
+        run = runner.run if motion is None else partial(run_in_motion, runner, motion)
+        values = run(steps, step, drive.inputs, names, parameters, control)
         units = tuple(runner.variables[n].unit or "1" for n in names)
         channels = runner.metadata.get("openfast_channels", {})
     return Simulation(
