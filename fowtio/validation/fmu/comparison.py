@@ -153,7 +153,9 @@ def simulate_fmu(
     require_type("motion", motion, PlatformMotion | None, "a fowtio.events.PlatformMotion")
     if motion is not None and elevation is not None:
         raise ModelError("waves do not act on a prescribed motion; omit the elevation")
-    reference = read_timeseries(elevation) if elevation is not None else motion and motion.series
+    reference = None if elevation is None else read_timeseries(elevation)
+    if motion is not None:
+        reference = motion.series
     simulation = run_fmu(
         path,
         duration=duration,
