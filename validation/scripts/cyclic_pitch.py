@@ -63,7 +63,7 @@ def stage_changes(time: np.ndarray, signals: Mapping[str, np.ndarray]) -> pd.Dat
 def in_fixed_frame(channels: Mapping[str, np.ndarray]) -> dict[str, np.ndarray]:
     """Return the signals of the state space, given OpenFAST's channels in SI units."""
     angle = channels["Azimuth"] + even_angles(3)[:, None]
-    signals = {name: channels[name] for name in (*YAW_BEARING, "RtAeroMxh")}
+    signals = {name: channels[name] for name in YAW_BEARING}
     for channel, (cosine, sine) in _MULTI_BLADE.items():
         of_blades = np.array([channels[f"{channel}{k}"] for k in _BLADES])
         signals[cosine] = 2 * (of_blades * np.cos(angle)).mean(axis=0)
@@ -135,7 +135,7 @@ def state_space_changes(model: LinearModel) -> pd.DataFrame:
 
 def fmu_changes(fmu: Path, folder: Path) -> pd.DataFrame:
     """Return the `stage_changes` of an FMU under the controller of the OpenFAST runs."""
-    names = {"Azimuth": "Rotor.Azimuth", "RtAeroMxh": "Rotor.Torque", "mean": "Rotor.BladePitch"}
+    names = {"Azimuth": "Rotor.Azimuth", "mean": "Rotor.BladePitch"}
     names |= {"YawBrMyp": "YawBearing.MomentY", "YawBrMzp": "YawBearing.MomentZ"}
     for k in _BLADES:
         names[f"offset{k}"] = f"Blade{k}.PitchOffset"
