@@ -206,6 +206,7 @@ def test_python_examples_run(name, examples):
 def test_the_coupled_examples_of_the_fmu(examples):
     """The hull in Python has the period of the floating FMU, despite its constant added mass."""
     variables = _run_python("fmu")
+    assert variables["controlled"] < 0.1 * variables["uncontrolled"]
     fowtio.export_fmu(variables["model"], "free.fmu", case="storm", inputs=["sea"], check=None)
     start = {"Sea.Hs": 0.0, "Initial.Pitch": np.radians(4.0)}
     free = fowtio.simulate_fmu("free.fmu", duration=150.0, start=start, outputs=["Platform.Pitch"])
