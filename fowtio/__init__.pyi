@@ -7,6 +7,8 @@ from fowtio.analysis.model import Model as Model
 from fowtio.design.floater.examples import start_study as start_study
 from fowtio.design.floater.from_hull import NewStudy as NewStudy
 from fowtio.design.floater.from_hull import new_study as new_study
+from fowtio.design.optimisation.file import OptimisationStudy as OptimisationStudy
+from fowtio.design.optimisation.file import load_optimisation as load_optimisation
 from fowtio.design.optimisation.run import OptimisationResult as OptimisationResult
 from fowtio.design.optimisation.run import optimise_study as optimise_study
 from fowtio.design.sweep import sweep as sweep
@@ -28,6 +30,8 @@ from fowtio.formats.timeseries import TimeSeries as TimeSeries
 from fowtio.lifetime.contours.study import ContourStudy as ContourStudy
 from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.fatigue.settings import FatigueSettings as FatigueSettings
+from fowtio.lifetime.site import Site as Site
+from fowtio.lifetime.site import load_site as load_site
 from fowtio.lifetime.verdict.study import FatigueStudy as FatigueStudy
 from fowtio.lifetime.verdict.study import fatigue_study as fatigue_study
 from fowtio.openfast.linearisation.linearise import Linearisations as Linearisations
@@ -48,10 +52,6 @@ from fowtio.results.study_results import build as build
 from fowtio.results.study_results import run_study as run_study
 from fowtio.simulation.simulate import simulate as simulate
 from fowtio.study.building.farm import build_farm as build_farm
-from fowtio.study.optimisation import OptimisationStudy as OptimisationStudy
-from fowtio.study.optimisation import load_optimisation as load_optimisation
-from fowtio.study.site import Site as Site
-from fowtio.study.site import load_site as load_site
 from fowtio.study.study_file import Study as Study
 from fowtio.study.study_file import load as load
 from fowtio.validation.calibration.calibrate import calibrate as calibrate

@@ -283,6 +283,17 @@ def rigid_mass(mass: float, centre: ArrayLike, inertia: ArrayLike | None = None)
     return out
 
 
+def tilt_stiffness(stiffness: NDArray) -> NDArray:
+    """Return the stiffness (2, 2) in roll and pitch of a floater (6, 6) that is free to heave.
+
+    The floater then tilts about the centre of its waterplane.
+    """
+    tilt, heave = stiffness[3:5, 3:5], stiffness[2, 2]
+    if heave <= 0:
+        return tilt
+    return tilt - np.outer(stiffness[2, 3:5], stiffness[2, 3:5]) / heave
+
+
 def weight_stiffness(mass: float, centre: ArrayLike, gravity: float) -> NDArray:
     """Return the stiffness of a weight about the moving origin.
 

@@ -24,7 +24,7 @@ from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError, require_type
-from model.conventions import PLATFORM_DOFS, about_axis, freeze
+from model.conventions import PLATFORM_DOFS, about_axis, freeze, tilt_stiffness
 from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.rigid_body import RigidBody, joined
 from model.dynamics.settings import Settings
@@ -41,12 +41,9 @@ from model.hydro.evidence import buoyancy_force, weight_of
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
-from model.mooring.system import MooringSystem, mooring_state
+from model.mooring.system import MooringSystem, line_pull, mooring_state
 from model.names import suggestion
 from model.reuse import cached_property, read_only
-from model.sizing.floater import ballast_of, reballasted, tilt_stiffness, tower_and_top_mass
-from model.sizing.hull import Hull
-from model.sizing.lines import line_pull
 from model.turbine.aero.aerodynamics import Aerodynamics, Parked
 from model.turbine.aero.performance import RotorTable
 from model.turbine.control.controller import RotorController, rosco_gains
@@ -56,6 +53,7 @@ from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper
 from model.turbine.structure.elastic_base import BaseModes, TowerBase
 from model.turbine.structure.matrices import structural_matrices
+from model.turbine.structure.total_mass import tower_and_top_mass
 from model.turbine.structure.tower import TOWER_MODES, Tower
 from model.turbine.structure.tower_fe import tower_on_floater
 from model.turbine.structure.tube import TowerTube, material_of, tube_of, with_tube
@@ -146,6 +144,19 @@ class ModelOptions:
         ):
             if (value := getattr(self, name)) not in choices:
                 raise ModelError(f"{name} is {value!r}, expected one of {', '.join(choices)}")
+
+
+class BallastedHull(Protocol):
+    """What the analysis knows of a designed hull. The design tool's `Hull` has all of it."""
+
+    def reballasted(self, platform: RigidBody, load: float, moment: NDArray) -> RigidBody:
+        """Return a platform that keeps draft and trim under a mass [kg] with moments (2,) [kg m].
+
+        Raises ValueError if the ballast cannot make up for the load.
+        """
+
+    def free_surface_stiffness(self, platform: RigidBody, gravity: float) -> NDArray:
+        """Return the stiffness (6, 6) of the slack water in the ballast of a platform."""
 
 
 class ModelProvenance(StudyProvenance, Protocol):
@@ -273,7 +284,7 @@ class Model:
         Physical options. Numerical options belong to `Settings`.
     forces : tuple of Force
         Additional forces written by the user.
-    designed_hull : Hull or None
+    designed_hull : BallastedHull or None
         If given, its ballast makes up for another `tower_tube`, so that draft and trim remain.
     source : ModelProvenance or None
         None for a model that was written in Python.
@@ -325,7 +336,7 @@ class Model:
     upflow: float = 0.0
     options: ModelOptions = field(default_factory=ModelOptions)
     forces: tuple[Force, ...] = ()
-    designed_hull: Hull | None = None
+    designed_hull: BallastedHull | None = None
     source: ModelProvenance | None = None
 
     def __repr__(self) -> str:
@@ -526,10 +537,10 @@ class Model:
         return replace(floater, tower=tower, aerodynamics=aerodynamics)
 
     def _reballasted(self, load: float, moment: NDArray) -> Model:
-        """Return a copy whose designed hull carries a further load; see `reballasted`."""
+        """Return a copy whose designed hull carries a further load; see `BallastedHull`."""
         assert self.designed_hull is not None
         changed = replace(
-            self, platform=reballasted(self.designed_hull, self.platform, load, moment)
+            self, platform=self.designed_hull.reballasted(self.platform, load, moment)
         )
         # Other compartments may now be slack.
         change = changed._free_surface_stiffness - self._free_surface_stiffness
@@ -565,7 +576,7 @@ class Model:
         """The stiffness (6, 6) of the slack compartments of a designed hull."""
         if self.designed_hull is None:
             return np.zeros((6, 6))
-        return ballast_of(self.designed_hull, self.platform).free_surface_stiffness(self.gravity)
+        return self.designed_hull.free_surface_stiffness(self.platform, self.gravity)
 
     @property
     def _support_stiffness(self) -> NDArray | None:

@@ -134,7 +134,7 @@ def _load_cases(path: Path) -> Contents:
 def _site(path: Path) -> Contents:
     """Read a site file, and return its summary and 50-year extremes as (label, text) rows."""
     from fowtio.lifetime.contours.study import contour_study
-    from fowtio.study.site import load_site
+    from fowtio.lifetime.site import load_site
 
     site = load_site(path)
     contours = contour_study(site)
@@ -158,8 +158,8 @@ def _cost(path: Path) -> Contents:
 
 def _optimisation(path: Path) -> Contents:
     """Check an optimisation file, and return its load cases and stages as (label, text) rows."""
+    from fowtio.design.optimisation.file import load_optimisation
     from fowtio.design.optimisation.run import check_optimisation
-    from fowtio.study.optimisation import load_optimisation
 
     study = load_optimisation(path)
     sizes = check_optimisation(study)
@@ -175,9 +175,9 @@ def _hull(path: Path) -> Contents:
     """Read a hull file, a mesh or a database plan, and summarise it as (label, text) rows."""
 
     from fowtio.design.bem.database import read_plan
+    from fowtio.design.hull.file import read_hull
+    from fowtio.design.hull.meshes import hull_meshes
     from fowtio.formats.bounded import parse_toml
-    from fowtio.study.hull.file import read_hull
-    from fowtio.study.hull.meshes import hull_meshes
 
     if path.suffix.lower() == ".toml":
         data = parse_toml(path, "\n".join(read_lines(path)))

@@ -224,6 +224,7 @@ def loads(
     from fowtio.lifetime.fatigue.settings import FatigueSettings
     from fowtio.lifetime.handover import hand_over, with_handover
     from fowtio.lifetime.moorings.settings import read_line_strength
+    from fowtio.lifetime.site import load_site
     from fowtio.lifetime.sources import chosen_cases, read_cases
     from fowtio.lifetime.streaming import Work
     from fowtio.lifetime.verdict.plan import write_plan
@@ -234,7 +235,6 @@ def loads(
     from fowtio.study.building.model import build
     from fowtio.study.design_physics import with_design_physics
     from fowtio.study.load_case_table import LoadCases
-    from fowtio.study.site import load_site
     from fowtio.study.study_file import load
 
     if (plan or bins) and (site is None or cases):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from fowtio.design.cost_entries import CostFile, read_cost
 from fowtio.errors import CaseError, Problem
-from fowtio.study.cost import CostFile, read_cost
 from model.describe import brief_repr
 from model.mooring.system import MooringState, MooringSystem
 from model.sizing.anchors import Anchor, drag_anchor, suction_pile

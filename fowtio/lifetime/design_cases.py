@@ -29,7 +29,7 @@ from fowtio.lifetime.load_cases import (
     NORMAL,
     in_direction,
 )
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.current import Current
 from model.environment.metocean.bins import binned_states, expected_sea

@@ -17,17 +17,18 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
+from fowtio.lifetime.hull import designed_hull
 from fowtio.lifetime.load_cases import for_extremes, produces_power, signed_angle
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.site import Site
 from fowtio.study.building.source import source_of
-from fowtio.study.site import Site
 from model.catalogue import Location, located_at
 from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
 from model.hydro.strip.shape import MemberShape
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
-from model.sizing.broken_line import power_cables
+from model.mooring.connections import power_cables
 from model.sizing.lines import main_heading
 
 _SAME_BUNDLE = np.radians(15.0)  # lines that are closer together act as one
@@ -296,8 +297,8 @@ def _landmarks(model: Model) -> np.ndarray:
     mooring, source = model.mooring, source_of(model)
     assert mooring is not None
     members: Sequence[MemberShape] = source.members.segments if source and source.members else ()
-    if model.designed_hull:
-        members = model.designed_hull.members
+    if hull := designed_hull(model):
+        members = hull.members
     # Diagonal braces are too slender for their handedness to matter, so only the centres count.
     parts = [(*member.points(0.5), member.length, member.diameter) for member in members]
     for box in (member for member in members if member.sides and member.upright):

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.describe import internal, quantity
 from model.environment.metocean.contours import crest, isoline, level_range, reliability_index
 from model.environment.metocean.joint_distribution import JointDistribution

@@ -12,7 +12,7 @@ from fowtio.analysis.load_case import LoadCase, parked_label, water_labels
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.events import NOT_FEATHERED
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 

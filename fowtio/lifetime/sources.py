@@ -13,10 +13,10 @@ from fowtio.formats.format import read_head
 from fowtio.formats.metocean.record import METOCEAN
 from fowtio.lifetime.design_cases import BinWidths, selected, site_load_cases
 from fowtio.lifetime.hindcast.record import Hindcast, read_hindcast
+from fowtio.lifetime.site import Site
 from fowtio.study.building.source import source_of
 from fowtio.study.load_case_table import Conditions, LoadCases, case_columns, read_load_cases
 from fowtio.study.load_cases import TURBULENCE
-from fowtio.study.site import Site
 
 _OF_RECORDS = ("wind_height", "shear", "x_bearing")
 

@@ -1,1 +1,1 @@
-"""fowtio's own input files, and how a `Model` is built from the files that a study names."""
+"""The study file, and how a `Model` is built from the files that it names."""

@@ -34,7 +34,6 @@ from fowtio.study.schemas.kinds import TEXT
 from fowtio.study.schemas.kinds import number as number_kind
 from fowtio.study.schemas.schema import REQUIRED, Schema, Value
 from fowtio.study.schemas.table_file import NamedColumns, named_columns
-from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import peak_period_of
 
@@ -116,10 +115,10 @@ class Conditions:
     wind_speed: float | None = None
     weibull: tuple[float, float] | None = None
     turbulence: str | float | None = None
-    cut_in: float = Site.cut_in
-    cut_out: float = Site.cut_out
+    cut_in: float = 4.0
+    cut_out: float = 25.0
     wind_height: float | None = None
-    shear: float = Site.shear
+    shear: float = 0.14
     x_bearing: float = 90.0
 
     def __post_init__(self) -> None:

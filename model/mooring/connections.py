@@ -72,3 +72,16 @@ def holding_lines(
     legs = _connected_lines(system, lines, kind == "connect")
     holding_legs = [leg for leg in legs if kinds <= set(kind[end_points(system, leg)].ravel())]
     return np.sort(np.concatenate([lines[:0], *holding_legs]))
+
+
+def power_cables(system: MooringSystem) -> np.ndarray:
+    """Return which lines (lines,) are power cables, which do not hold a floater.
+
+    A cable has a bending stiffness or is named in `cable_names`, and the same holds for all lines
+    in series with it. If that applies to every line, the lines are moorings.
+    """
+    is_cable = system.cables | np.isin(system.line_names, system.cable_names)
+    if is_cable.any():
+        for series in in_series(system, np.arange(len(is_cable))):
+            is_cable[series] = is_cable[series].all()
+    return is_cable & ~is_cable.all()

@@ -857,3 +857,15 @@ def fairlead_forces(mooring: MooringSystem, state: MooringForces) -> NDArray:
     direction = to_anchor / np.maximum(np.linalg.norm(to_anchor, axis=-1, keepdims=True), 1e-9)
     horizontal = state.fairlead_horizontal[..., None] * direction
     return np.concatenate([horizontal, -state.fairlead_vertical[..., None]], axis=-1)
+
+
+def line_pull(mooring: MooringSystem, at_rest: MooringState) -> tuple[float, float]:
+    """Return the downward pull of the lines on a floater [N], and its mean elevation [m]."""
+    pulls = np.zeros(len(mooring.point_kind))
+    np.add.at(pulls, mooring.end_b, np.abs(at_rest.fairlead_vertical))
+    np.add.at(pulls, mooring.end_a, np.abs(at_rest.anchor_vertical))
+    fairleads = mooring.points["vessel"]
+    if not pulls[fairleads].any():
+        return 0.0, 0.0
+    height = np.average(mooring.position[fairleads, 2], weights=pulls[fairleads])
+    return -float(at_rest.force[2]), float(height)

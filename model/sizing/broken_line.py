@@ -13,26 +13,19 @@ from model.conventions import PLATFORM_DOFS, attitude
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.equilibrium import HORIZONTAL, drift
 from model.dynamics.force import ConstantMatrices
-from model.mooring.connections import connectors_of_degree, end_points, holding_lines, in_series
+from model.mooring.connections import (
+    connectors_of_degree,
+    end_points,
+    holding_lines,
+    in_series,
+    power_cables,
+)
 from model.mooring.network import MooringSystem
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state, point_axes
 from model.system.assemble import System
 
 _HORIZONTAL = np.isin(PLATFORM_DOFS, HORIZONTAL)
-
-
-def power_cables(system: MooringSystem) -> np.ndarray:
-    """Return which lines (lines,) are power cables, which do not hold a floater.
-
-    A cable has a bending stiffness or is named in `cable_names`, and the same holds for all lines
-    in series with it. If that applies to every line, the lines are moorings.
-    """
-    is_cable = system.cables | np.isin(system.line_names, system.cable_names)
-    if is_cable.any():
-        for series in in_series(system, np.arange(len(is_cable))):
-            is_cable[series] = is_cable[series].all()
-    return is_cable & ~is_cable.all()
 
 
 def line_failures(system: MooringSystem) -> list[tuple[np.ndarray, np.ndarray]]:

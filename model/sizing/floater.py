@@ -9,41 +9,14 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import weight_stiffness
+from model.conventions import tilt_stiffness, weight_stiffness
 from model.dynamics.rigid_body import RigidBody
-from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.sizing.hull import Hull
-from model.sizing.lines import line_pull
-from model.sizing.tanks import Ballast
-from model.turbine.structure.matrices import rotor_nacelle
-from model.turbine.structure.turbine import TurbineStructure
+from model.mooring.system import MooringState, MooringSystem, line_pull, mooring_state
+from model.sizing.hull import TRIM_TOLERANCE, Hull
+from model.sizing.tanks import Ballast, require_trim
+from model.turbine.structure.total_mass import TurbineMass
 
-_TRIM_TOLERANCE = 0.02  # m by which the centre of mass may lie beside where it should
 _TENDON_SLOPE = 0.2  # span over height; a steeper line is a tendon
-
-
-@dataclass(frozen=True, kw_only=True)
-class TurbineMass:
-    """Mass [kg] of tower, nacelle and rotor, with its centre [m].
-
-    The centre lies at a `height` above still water, and `forward` of the tower axis along x.
-    """
-
-    mass: float
-    height: float
-    forward: float = 0.0
-
-
-def tower_and_top_mass(structure: TurbineStructure) -> TurbineMass:
-    """Return the mass of tower, nacelle and rotor, with its centre."""
-    tower, top = structure.tower, rotor_nacelle(structure)
-    height = tower.base_height + tower.station * tower.length
-    moment = np.trapezoid(tower.mass_density * height, height)
-    moment += tower.point_mass @ (tower.base_height + tower.point_station * tower.length)
-    mass = float(top.mass + tower.mass)
-    centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
-    forward = top.mass * top.centre[0] / mass
-    return TurbineMass(mass=mass, height=float(centre), forward=float(forward))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -120,17 +93,6 @@ class MooredHull:
         return buoyancy + weight + free_surfaces + self.at_rest.stiffness
 
 
-def tilt_stiffness(stiffness: np.ndarray) -> np.ndarray:
-    """Return the stiffness (2, 2) in roll and pitch of a floater (6, 6) that is free to heave.
-
-    The floater then tilts about the centre of its waterplane.
-    """
-    tilt, heave = stiffness[3:5, 3:5], stiffness[2, 2]
-    if heave <= 0:
-        return tilt
-    return tilt - np.outer(stiffness[2, 3:5], stiffness[2, 3:5]) / heave
-
-
 def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> MooredHull:
     """Ballast a hull to its draft in the water of its moorings, trimmed upright without wind.
 
@@ -149,8 +111,8 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Moor
     tower_axis = np.zeros(2) if hull.tower_base is None else hull.tower_base[:2]
     moment = displaced * hull.centre_of_buoyancy[:2] + [-pitch_moment, roll_moment]
     moment -= turbine.mass * (tower_axis + [turbine.forward, 0.0])
-    body, ballast, untrimmed = _ballasted(hull, mass, moment)
-    _require_trim(untrimmed, turbine.mass * abs(turbine.forward) + _TRIM_TOLERANCE * mass, ballast)
+    body, ballast, untrimmed = hull.ballasted(mass, moment)
+    require_trim(untrimmed, turbine.mass * abs(turbine.forward) + TRIM_TOLERANCE * mass, ballast)
 
     floater = MooredHull(
         hull=hull, mooring=mooring, at_rest=rest, body=body, ballast=ballast, turbine=turbine
@@ -176,87 +138,3 @@ def has_tendons(mooring: MooringSystem) -> bool:
     chord = mooring.position[mooring.end_b] - mooring.position[mooring.end_a]
     is_steep = np.hypot(*chord[:, :2].T) < _TENDON_SLOPE * np.abs(chord[:, 2])
     return bool((is_steep & (mooring.length < np.linalg.norm(chord, axis=1))).all())
-
-
-def ballast_of(hull: Hull, platform: RigidBody) -> Ballast:
-    """Return the ballast with which a hull has the mass and the trim of a platform.
-
-    If no ballast gives that mass, the tanks are taken to have no free surfaces.
-    """
-    try:
-        _, ballast, _ = _ballasted(hull, platform.mass, platform.mass * platform.centre[:2])
-    except ValueError:  # the user has changed the mass beyond what the tanks hold
-        return Ballast(moments=np.zeros((4, 4)), tanks=())
-    return ballast
-
-
-def reballasted(hull: Hull, platform: RigidBody, load: float, moment: np.ndarray) -> RigidBody:
-    """Return a platform with the ballast that keeps its draft and trim under a further load.
-
-    The `load` is a mass [kg] with the first moments `moment` (2,) [kg m]. Only the change is taken
-    from the `hull`, so that the platform keeps a centre of mass and an inertia that were given.
-
-    Raises
-    ------
-    ValueError
-        If the ballast cannot make up for the load.
-    """
-    present = platform.mass * platform.centre[:2]
-    before, _, untrimmed = _ballasted(hull, platform.mass, present)
-    after, ballast, remaining = _ballasted(hull, platform.mass - load, present - moment)
-    if load:  # a moment alone is that of the rotor's overhang, which the tanks need not give
-        _require_trim(remaining, np.hypot(*untrimmed) + _TRIM_TOLERANCE * platform.mass, ballast)
-    return RigidBody(
-        mass=after.mass,
-        centre=platform.centre + after.centre - before.centre,
-        inertia=platform.inertia + after.inertia - before.inertia,
-    )
-
-
-def _ballasted(
-    hull: Hull, mass: float, moment: np.ndarray
-) -> tuple[RigidBody, Ballast, np.ndarray]:
-    """Return the platform of a mass [kg] with the first moments (2,) [kg m], and its ballast.
-
-    The third result is the part (2,) of the moments that the tanks cannot give. The platform has it
-    nevertheless, as if its ballast were stowed off centre.
-    """
-    # The moments are ∫ p pᵀ dm with p = (x, y, z, 1). Their last row holds the first moments, and
-    # the parallel-axis theorem moves the second moments to the centre of mass.
-    lightship = hull.lightship
-    if mass < lightship[3, 3]:
-        raise ValueError(
-            "the floater sinks: steel and turbine exceed the displacement by"
-            f" {(lightship[3, 3] - mass) / 1000.0:.0f} t; use a larger draft, larger columns or"
-            " thinner walls"
-        )
-    ballast = hull.filled(mass - lightship[3, 3], moment - lightship[3, :2])
-    moments = lightship + ballast.moments
-    centre = moments[3, :3] / mass
-    second_moments = moments[:3, :3] - mass * np.outer(centre, centre)
-    inertia = np.trace(second_moments) * np.eye(3) - second_moments
-    # Rounding makes the products of inertia and the centre of a symmetric hull exactly zero.
-    body = RigidBody(
-        mass=mass,
-        centre=np.append(np.where(np.abs(moment) > 1e-5 * mass, moment / mass, 0.0), centre[2]),
-        inertia=np.where(np.abs(inertia) > 1e-6 * inertia.max(), inertia, 0.0),
-    )
-    return body, ballast, moment - moments[3, :2]
-
-
-def _require_trim(untrimmed: np.ndarray, allowed: float, ballast: Ballast) -> None:
-    """Raise ValueError if the tanks lack more of the moments (2,) than is `allowed` [kg m]."""
-    if np.hypot(*untrimmed) <= allowed:
-        return
-    azimuth = round(np.degrees(np.arctan2(untrimmed[1], untrimmed[0]))) % 360
-    states = [
-        f"{tank.member!r} is {'full' if tank.mass else 'empty'}"
-        for tank in ballast.tanks
-        if tank.is_variable and not 0 < tank.mass < 0.999 * tank.capacity
-    ]
-    raise ValueError(
-        "the variable ballast cannot trim the floater upright: it lacks a moment of"
-        f" {np.hypot(*untrimmed) / 1e3:.0f} t m towards the azimuth {azimuth} deg from +x"
-        f"{''.join(f', {state}' for state in dict.fromkeys(states))}; add ballast on that side, or"
-        " buoyancy on the other"
-    )

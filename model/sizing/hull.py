@@ -18,6 +18,7 @@ import scipy
 from numpy.typing import NDArray
 
 from model.conventions import even_angles
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
 from model.hydro.strip.shape import MemberShape, Solids, between, unit_stiffness
@@ -31,9 +32,11 @@ from model.sizing.tanks import (
     TankLayout,
     TankSpace,
     filled_tanks,
+    require_trim,
 )
 
 STEEL_DENSITY = 7850.0  # kg/m³
+TRIM_TOLERANCE = 0.02  # m by which the centre of mass may lie beside where it should
 CONCRETE_DENSITY = 2400.0  # kg/m³
 _BRACE = 0.3  # of the widest member at the surface; a thinner one is no column
 _SLIM_COLUMN, _RIM_POINTS = 10.0, 8  # m of radius; a wider column has air-gap points on its rim
@@ -370,6 +373,71 @@ class Hull:
             level=level,
         )
         return Ballast(moments=moments, tanks=(tank,))
+
+    def ballast_of(self, platform: RigidBody) -> Ballast:
+        """Return the ballast with which it has the mass and the trim of a platform.
+
+        If no ballast gives that mass, the tanks are taken to have no free surfaces.
+        """
+        try:
+            _, ballast, _ = self.ballasted(platform.mass, platform.mass * platform.centre[:2])
+        except ValueError:  # the user has changed the mass beyond what the tanks hold
+            return Ballast(moments=np.zeros((4, 4)), tanks=())
+        return ballast
+
+    def reballasted(self, platform: RigidBody, load: float, moment: NDArray) -> RigidBody:
+        """Return a platform with the ballast that keeps its draft and trim under a further load.
+
+        The `load` is a mass [kg] with the first moments `moment` (2,) [kg m]. Only the change is
+        taken from this hull, so that the platform keeps a given centre of mass and inertia.
+
+        Raises
+        ------
+        ValueError
+            If the ballast cannot make up for the load.
+        """
+        present = platform.mass * platform.centre[:2]
+        before, _, untrimmed = self.ballasted(platform.mass, present)
+        after, ballast, remaining = self.ballasted(platform.mass - load, present - moment)
+        if load:  # a moment alone is that of the rotor's overhang, which the tanks need not give
+            require_trim(remaining, np.hypot(*untrimmed) + TRIM_TOLERANCE * platform.mass, ballast)
+        return RigidBody(
+            mass=after.mass,
+            centre=platform.centre + after.centre - before.centre,
+            inertia=platform.inertia + after.inertia - before.inertia,
+        )
+
+    def ballasted(self, mass: float, moment: NDArray) -> tuple[RigidBody, Ballast, NDArray]:
+        """Return the platform of a mass [kg] with the first moments (2,) [kg m], and its ballast.
+
+        The third result is the part (2,) of the moments that the tanks cannot give. The platform has
+        it nevertheless, as if its ballast were stowed off centre.
+        """
+        # The moments are ∫ p pᵀ dm with p = (x, y, z, 1). Their last row holds the first moments,
+        # and the parallel-axis theorem moves the second moments to the centre of mass.
+        lightship = self.lightship
+        if mass < lightship[3, 3]:
+            raise ValueError(
+                "the floater sinks: steel and turbine exceed the displacement by"
+                f" {(lightship[3, 3] - mass) / 1000.0:.0f} t; use a larger draft, larger columns or"
+                " thinner walls"
+            )
+        ballast = self.filled(mass - lightship[3, 3], moment - lightship[3, :2])
+        moments = lightship + ballast.moments
+        centre = moments[3, :3] / mass
+        second_moments = moments[:3, :3] - mass * np.outer(centre, centre)
+        inertia = np.trace(second_moments) * np.eye(3) - second_moments
+        # Rounding makes the products of inertia and the centre of a symmetric hull exactly zero.
+        body = RigidBody(
+            mass=mass,
+            centre=np.append(np.where(np.abs(moment) > 1e-5 * mass, moment / mass, 0.0), centre[2]),
+            inertia=np.where(np.abs(inertia) > 1e-6 * inertia.max(), inertia, 0.0),
+        )
+        return body, ballast, moment - moments[3, :2]
+
+    def free_surface_stiffness(self, platform: RigidBody, gravity: float) -> NDArray:
+        """Return the stiffness (6, 6) of the slack water in the `ballast_of` a platform."""
+        return self.ballast_of(platform).free_surface_stiffness(gravity)
 
     @cached_property
     def ballast_capacity(self) -> float:

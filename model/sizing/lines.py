@@ -161,18 +161,6 @@ def main_heading(ends: np.ndarray, centre: np.ndarray, tower: np.ndarray) -> flo
     return round(float(np.arctan2(y, x)), 12)
 
 
-def line_pull(mooring: MooringSystem, at_rest: MooringState) -> tuple[float, float]:
-    """Return the downward pull of the lines on a floater [N], and its mean elevation [m]."""
-    pulls = np.zeros(len(mooring.point_kind))
-    np.add.at(pulls, mooring.end_b, np.abs(at_rest.fairlead_vertical))
-    np.add.at(pulls, mooring.end_a, np.abs(at_rest.anchor_vertical))
-    fairleads = mooring.points["vessel"]
-    if not pulls[fairleads].any():
-        return 0.0, 0.0
-    height = np.average(mooring.position[fairleads, 2], weights=pulls[fairleads])
-    return -float(at_rest.force[2]), float(height)
-
-
 def straight_distance(
     fairleads: np.ndarray, anchor_radius: NDArray | float, depth: float
 ) -> np.ndarray:

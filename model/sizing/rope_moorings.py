@@ -19,9 +19,9 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike
 
+from model.loads.line_components import COMPONENTS
 from model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
 from model.mooring.system import line_profiles, mooring_state
-from model.sizing.components import COMPONENTS
 from model.sizing.lines import LineType, Water
 from model.sizing.station_keeping import (
     DYNAMICS,

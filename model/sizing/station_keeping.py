@@ -19,8 +19,8 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import about_axis
+from model.loads.line_components import COMPONENTS, likely_component
 from model.mooring.system import MooringSystem, mooring_state
-from model.sizing.components import COMPONENTS, likely_component
 from model.sizing.floater import has_tendons
 from model.sizing.lines import LineType, Water, mooring_lines, spread_mooring, state_under_thrust
 

@@ -460,3 +460,21 @@ def _distributed(
     )
     masses = scale * solution.x[:-4].reshape(len(compartments), -1).sum(axis=1)
     return np.split(masses, np.cumsum([len(tank.compartments) for tank in tanks])[:-1])
+
+
+def require_trim(untrimmed: NDArray, allowed: float, ballast: Ballast) -> None:
+    """Raise ValueError if the tanks lack more of the moments (2,) than is `allowed` [kg m]."""
+    if np.hypot(*untrimmed) <= allowed:
+        return
+    azimuth = round(np.degrees(np.arctan2(untrimmed[1], untrimmed[0]))) % 360
+    states = [
+        f"{tank.member!r} is {'full' if tank.mass else 'empty'}"
+        for tank in ballast.tanks
+        if tank.is_variable and not 0 < tank.mass < 0.999 * tank.capacity
+    ]
+    raise ValueError(
+        "the variable ballast cannot trim the floater upright: it lacks a moment of"
+        f" {np.hypot(*untrimmed) / 1e3:.0f} t m towards the azimuth {azimuth} deg from +x"
+        f"{''.join(f', {state}' for state in dict.fromkeys(states))}; add ballast on that side, or"
+        " buoyancy on the other"
+    )

@@ -22,12 +22,12 @@ import numpy as np
 
 from fowtio.cli import main
 from fowtio.design.cost import cost_study
+from fowtio.design.hull.file import read_hull
+from fowtio.design.optimisation.file import load_optimisation
 from fowtio.errors import FowtioError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.registry import inspect
-from fowtio.study.hull.file import read_hull
-from fowtio.study.optimisation import load_optimisation
-from fowtio.study.site import load_site
+from fowtio.lifetime.site import load_site
 from fowtio.study.study_file import load
 from tests.support import ROOT
 

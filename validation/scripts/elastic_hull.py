@@ -17,11 +17,11 @@ import numpy as np
 import pandas as pd
 
 import fowtio
+from fowtio.design.hull.meshes import load_capytaine
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.study.hull.meshes import load_capytaine
 from model.conventions import point_motion
 from model.hull.elastic import PotentialBody
 from model.hydro.coefficients import HydroCoefficients, with_members

@@ -12,10 +12,10 @@ import numpy as np
 
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.bem.solution import solve_hull
+from fowtio.design.hull.file import HullFile, read_hull
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.resources import case_folder
-from fowtio.study.hull.file import HullFile, read_hull
 from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
 
 HULLS = {

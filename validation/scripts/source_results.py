@@ -19,6 +19,7 @@ import fowtio
 from fowtio.design.bem.database import read_database
 from fowtio.design.cost import cost_study
 from fowtio.design.optimisation.design import Design
+from fowtio.design.optimisation.file import load_optimisation
 from fowtio.design.optimisation.run import designs_of
 from fowtio.lifetime.isolines import site_isolines, site_reliability_index
 from fowtio.report.chart import (
@@ -42,7 +43,6 @@ from fowtio.report.plot import save_figure
 from fowtio.resources import case_folder
 from fowtio.results.tower import tower_report
 from fowtio.study.building.operating_points import assemble_study
-from fowtio.study.optimisation import load_optimisation
 from model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,

@@ -8,8 +8,8 @@ from importlib import import_module
 from pathlib import Path
 
 from fowtio.atomic import write_file
-from fowtio.study.cost import COST_FILE
-from fowtio.study.optimisation import OPTIMISATION_FILE
+from fowtio.design.cost_entries import COST_FILE
+from fowtio.design.optimisation.file import OPTIMISATION_FILE
 from fowtio.study.schemas.schema import REQUIRED, Schema, TableSchema, Value
 from validation.tools.data_files import csv_text
 from validation.tools.deck_inputs import inputs_csv, inputs_page

@@ -10,13 +10,13 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.design.bem.family import DIMENSIONS, DatabasePlan
+from fowtio.design.hull.meshes import load_capytaine
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.bounded import load_dataset, parse_toml
 from fowtio.formats.netcdf import write_dataset
 from fowtio.formats.text import read_text
 from fowtio.lazy import h5py, xr
 from fowtio.resources import case_folder
-from fowtio.study.hull.meshes import load_capytaine
 from model.hydro.database import HydroDatabase
 
 FORM = "fowtio hydrodynamic database 2"

@@ -27,8 +27,8 @@ from fowtio.design.bem.solver import (
     green_function,
     solve_frequency,
 )
+from fowtio.design.hull.meshes import semi_mesh
 from fowtio.parallel import claim_folder, workers
-from fowtio.study.hull.meshes import semi_mesh
 from model.conventions import STANDARD_GRAVITY
 from model.hydro.database import HydroDatabase, hull_frequency, lagrange
 from model.sizing.families import semisubmersible

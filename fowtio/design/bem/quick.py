@@ -9,9 +9,9 @@ import numpy as np
 
 from fowtio.design.bem.solution import full_circle
 from fowtio.design.bem.solver import extrapolated
-from fowtio.study.hull.meshes import panel_mesh
-from fowtio.study.hull.panels import HullMesh, whole
-from fowtio.study.hull.union_mesh import symmetry_of
+from fowtio.design.hull.meshes import panel_mesh
+from fowtio.design.hull.panels import HullMesh, whole
+from fowtio.design.hull.union_mesh import symmetry_of
 from model.conventions import move_force, move_matrix
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass

@@ -10,6 +10,9 @@ from fowtio.atomic import path_inside, safe_name
 from fowtio.design.bem.database import read_plan, write_database
 from fowtio.design.bem.family import DatabasePlan, solve_plan
 from fowtio.design.bem.solution import BemSolution, solve_hull
+from fowtio.design.hull.file import HullFile, read_hull
+from fowtio.design.hull.meshes import closed_form, hull_meshes
+from fowtio.design.hull.panels import whole
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
@@ -22,9 +25,6 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.plot import HULL, styled, view_axes
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from fowtio.results.report.coefficients import coefficient_drawing
-from fowtio.study.hull.file import HullFile, read_hull
-from fowtio.study.hull.meshes import closed_form, hull_meshes
-from fowtio.study.hull.panels import whole
 from fowtio.validation.compare.coefficient_report import difference_data, difference_table
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.differences import coefficient_differences

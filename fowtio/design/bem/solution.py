@@ -21,11 +21,11 @@ from fowtio.design.bem.solver import (
     green_function,
     solve_frequency,
 )
+from fowtio.design.hull.file import HullFile
+from fowtio.design.hull.meshes import hull_meshes
+from fowtio.design.hull.panels import mesh_hydrostatics, whole
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
-from fowtio.study.hull.file import HullFile
-from fowtio.study.hull.meshes import hull_meshes
-from fowtio.study.hull.panels import mesh_hydrostatics, whole
 from model.conventions import rigid_mass, weight_stiffness
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.hydro.far_field import far_field_drift

@@ -21,8 +21,8 @@ from typing import Any
 import numpy as np
 
 from fowtio.atomic import copy_path, move_file, remove_file
-from fowtio.study.hull.meshes import load_capytaine
-from fowtio.study.hull.panels import HullMesh
+from fowtio.design.hull.meshes import load_capytaine
+from fowtio.design.hull.panels import HullMesh
 from model.environment.airy import wavenumber
 from model.hydro.far_field import far_field_damping, sector_headings
 

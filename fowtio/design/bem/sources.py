@@ -16,8 +16,8 @@ from fowtio.design.bem.database import read_database
 from fowtio.design.bem.family import DIMENSIONS
 from fowtio.design.bem.quick import slender_elements
 from fowtio.design.bem.solution import solve_hull
+from fowtio.design.hull.file import HullFile
 from fowtio.errors import ModelError
-from fowtio.study.hull.file import HullFile
 from model.hydro.coefficients import HydroCoefficients, tabulated, with_members
 from model.hydro.database import HydroDatabase, interpolate
 from model.sizing.hull import Hull

@@ -39,8 +39,8 @@ from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
+from model.loads.line_components import COMPONENTS
 from model.mooring.system import MooringSystem
-from model.sizing.components import COMPONENTS
 from model.sizing.hull import Hull, Member, morison_members
 from model.sizing.rope_moorings import SEGMENT
 from model.sizing.station_keeping import LineSection

@@ -27,27 +27,27 @@ from fowtio.design.floater.hull_moorings import (
 )
 from fowtio.design.floater.model import DESIGN_OPTIONS, model_of
 from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.design.hull.file import HullFile, read_hull
 from fowtio.design.tuning.evaluator import discon_path
 from fowtio.design.tuning.report import outcome, tuning_alerts
 from fowtio.design.tuning.tune import tune as tuned
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.discon import with_gains
+from fowtio.lifetime.site import Site, load_site
 from fowtio.lifetime.verdict.stability import compartment_note
 from fowtio.progress import Progress, entry_point, log
 from fowtio.study.building.model import build
-from fowtio.study.hull.file import HullFile, read_hull
-from fowtio.study.site import Site, load_site
 from fowtio.study.study_file import Options, load
 from model.conventions import about_axis, point_motion, weight_stiffness
 from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
 from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.loads.line_components import ROPES
 from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
 from model.sizing.anchors import SAFETY
-from model.sizing.components import ROPES
 from model.sizing.cost import CostItem, anchor_design_load, anchor_kind, floater_cost, tower_cost
 from model.sizing.floater import MooredHull, float_hull, require_upright
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind

@@ -7,8 +7,8 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.design.floater.turbine import Turbine
+from fowtio.design.hull.file import HullFile, stated_line
 from fowtio.errors import ModelError
-from fowtio.study.hull.file import HullFile, stated_line
 from model.mooring.system import mooring_state
 from model.sizing.hull import Hull
 from model.sizing.lines import balanced_centre, main_heading, spread_mooring

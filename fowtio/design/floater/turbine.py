@@ -26,7 +26,7 @@ from fowtio.resources import case_folder
 from fowtio.study.rating import deck_rating
 from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
 from model.reuse import cached_property, shared_results
-from model.sizing.floater import MooredHull, TurbineMass, float_hull, tower_and_top_mass
+from model.sizing.floater import MooredHull, float_hull
 from model.sizing.hull import Hull
 from model.sizing.lines import LineType, spread_mooring
 from model.turbine.aero.aerodynamics import Aerodynamics
@@ -42,6 +42,7 @@ from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.linearisation.table import TurbineTable, turbine_at
 from model.turbine.structure.blade import BLADE_DOFS
+from model.turbine.structure.total_mass import TurbineMass, tower_and_top_mass
 from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.tube import TowerTube, tube_of, with_tube
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, mounted

@@ -14,9 +14,9 @@ from fowtio.cache import memory_cached
 from fowtio.design.floater.deck_writer import as_if_written
 from fowtio.design.floater.from_hull import NewStudy, propose_study
 from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.design.hull.file import dimension_named, fixed_inertia, hull_dimensions
 from fowtio.errors import ModelError
 from fowtio.study.building.source import source_of
-from fowtio.study.hull.file import dimension_named, fixed_inertia, hull_dimensions
 from fowtio.study.study_file import Study
 from model.sizing.cost import total_cost
 from model.values import fingerprint

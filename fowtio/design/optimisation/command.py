@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from fowtio.atomic import atomic_folder, copy_path, output_folder, path_inside, safe_name
+from fowtio.design.optimisation.file import OptimisationStudy, load_optimisation
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
@@ -21,7 +22,6 @@ from fowtio.progress import log
 from fowtio.report.document import Document, Rows, Verbatim
 from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
-from fowtio.study.optimisation import OptimisationStudy, load_optimisation
 
 
 def run_optimisation(

@@ -16,6 +16,7 @@ from fowtio.design.floater.deck_writer import as_if_written
 from fowtio.design.floater.from_hull import NewStudy
 from fowtio.design.floater.turbine import Turbine
 from fowtio.design.optimisation.criteria import SearchBasis, utilisations
+from fowtio.design.optimisation.file import OptimisationStudy
 from fowtio.design.tuning.tune import tune
 from fowtio.errors import FowtioError, ModelError
 from fowtio.lifetime.fatigue.settings import FatigueSettings
@@ -30,7 +31,6 @@ from fowtio.lifetime.verdict.study import (
     with_design_channels,
     with_section,
 )
-from fowtio.study.optimisation import OptimisationStudy
 from fowtio.study.study_file import Options, Study
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.describe import brief_repr

@@ -21,9 +21,9 @@ from fowtio.design.floater.model import HULL_OPTIONS
 from fowtio.design.floater.turbine import Turbine, read_turbine
 from fowtio.design.optimisation.criteria import SearchBasis
 from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
+from fowtio.design.optimisation.file import SEARCH_SETTINGS, OptimisationStudy
 from fowtio.errors import ModelError
 from fowtio.study.load_cases import load_case_row
-from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
 from fowtio.study.study_file import Options
 from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings

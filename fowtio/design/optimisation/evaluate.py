@@ -14,8 +14,8 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.design.optimisation.design import Design, analyse_together
 from fowtio.design.optimisation.design_model import DesignModel
+from fowtio.design.optimisation.file import OptimisationStudy
 from fowtio.errors import CaseError, FowtioError
-from fowtio.study.optimisation import OptimisationStudy
 from model.sizing.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
 
 IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved

@@ -20,6 +20,7 @@ from fowtio.design.floater.from_hull import (
     propose_study,
     write_gains,
 )
+from fowtio.design.hull.file import changed_hull
 from fowtio.design.optimisation.criteria import SearchBasis, first_basis
 from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
@@ -30,7 +31,6 @@ from fowtio.lifetime.directions import directions_of
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.load_cases import NORMAL, produces_power
 from fowtio.study.design_physics import has_slow_drift
-from fowtio.study.hull.file import changed_hull
 from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings
 from model.loads.tower_profile import evaluated_stations

@@ -20,6 +20,7 @@ from fowtio.design.optimisation.criteria import curable_failures
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
+from fowtio.design.optimisation.file import ConstraintEntry, OptimisationStudy, Stage
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
 from fowtio.design.optimisation.search import pareto_front, polish, polish_front, search
@@ -28,7 +29,6 @@ from fowtio.design.optimisation.verification import Verification, tuned_study, v
 from fowtio.errors import CheckError, ModelError
 from fowtio.lazy import joblib
 from fowtio.progress import RESULT, Progress, entry_point, log, prefixed, silenced
-from fowtio.study.optimisation import ConstraintEntry, OptimisationStudy, Stage
 from model.describe import brief_repr
 from model.sizing.quantities import CRITERIA, LIFE, QUANTITIES, TOWER_FIT, Constraint, level_of
 from model.sizing.space import DesignSpace

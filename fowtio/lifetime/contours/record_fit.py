@@ -14,7 +14,7 @@ from fowtio.formats.metocean.columns import measurement_height
 from fowtio.formats.metocean.record import Metocean, MetoceanReport
 from fowtio.lifetime.contours.fit_checks import fit_alerts, length_alerts
 from fowtio.lifetime.contours.periods import assumed_period_alert, with_peak_periods
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.metocean.assumed import site_distribution
 from model.environment.metocean.fit import Fit, fit_joint

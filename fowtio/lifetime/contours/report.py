@@ -12,11 +12,11 @@ from fowtio.lifetime.contours.figures import pair_drawings, site_drawings
 from fowtio.lifetime.contours.pair import PairStudy
 from fowtio.lifetime.contours.record_fit import record_notes
 from fowtio.lifetime.contours.study import ContourStudy
+from fowtio.lifetime.site import SITE_FILE, write_site
 from fowtio.report.document import Bullets, Cover, Document, Figures, Rows, Section
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import plain
 from fowtio.report.table import Table, number
-from fowtio.study.site import SITE_FILE, write_site
 from model.environment.metocean.joint_distribution import UNITS, WIND, JointDistribution
 
 

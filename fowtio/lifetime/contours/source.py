@@ -8,9 +8,9 @@ from pathlib import Path
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, measured_variables, site_of_record
+from fowtio.lifetime.site import SITE_FILE, Site, load_site
 from fowtio.study.load_case_table import Conditions
 from fowtio.study.schemas.schema import shipped_files
-from fowtio.study.site import SITE_FILE, Site, load_site
 from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
 
 _ZERO_CROSSING = "zero_crossing_period"

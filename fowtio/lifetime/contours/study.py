@@ -16,8 +16,8 @@ from fowtio.lifetime.contours.surface import ContourSurface, Marginal
 from fowtio.lifetime.contours.tables import isoline_table, marginal_table
 from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
+from fowtio.lifetime.site import Site
 from fowtio.progress import Progress, entry_point, log
-from fowtio.study.site import Site
 from fowtio.study.study_file import Study, load
 from model.environment.metocean.assumed import site_distribution
 from model.environment.metocean.contours import iform_surface

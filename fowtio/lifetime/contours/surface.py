@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.worst_state import WorstState
 from fowtio.lifetime.isolines import Isoline
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.describe import brief_repr
 
 

@@ -13,9 +13,9 @@ from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.errors import ModelError
 from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import in_direction, site_settings
+from fowtio.lifetime.site import Site
 from fowtio.results.checks import all_alerts
 from fowtio.study.building.model import build
-from fowtio.study.site import Site
 from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
 from model.environment.metocean.contours import isoline

@@ -14,7 +14,7 @@ from fowtio.lifetime.contours.record_fit import MIN_SAMPLES
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.lifetime.load_table import LoadTable
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.environment.metocean.assumed import site_distribution
 from model.environment.metocean.contours import highest_sea
 from model.environment.metocean.fit import fit_joint

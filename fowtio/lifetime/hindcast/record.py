@@ -22,8 +22,8 @@ from fowtio.lifetime.contours.record_fit import describe_report
 from fowtio.lifetime.hindcast.plausibility import doubtful_values, hindcast_alert, storms_in_gaps
 from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.lifetime.load_cases import signed_angle
+from fowtio.lifetime.site import Site
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
-from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.environment.current import Current

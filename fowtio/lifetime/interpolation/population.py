@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.study.site import Site
+from fowtio.lifetime.site import Site
 from model.describe import brief_repr
 from model.environment.current import Current, current_velocity
 from model.environment.sea import SeaState, equivalent_sea

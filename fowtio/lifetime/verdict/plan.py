@@ -26,11 +26,11 @@ from fowtio.lifetime.load_cases import (
     operation_label,
     produces_power,
 )
+from fowtio.lifetime.site import Site
+from fowtio.lifetime.site_checks import site_alerts
 from fowtio.report.document import Document, Verbatim
 from fowtio.report.table import Table, table_of
-from fowtio.results.checks import site_alerts
 from fowtio.study.load_case_table import load_cases_text
-from fowtio.study.site import Site
 
 ANALYSED, IN_PART, NOT_ANALYSED = "analysed", "in part", "not analysed"
 # Seconds on one core, measured with the bundled OC4 decks and the IEA 22 MW semisubmersible

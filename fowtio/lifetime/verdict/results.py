@@ -26,12 +26,12 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.sections import section_channels
+from fowtio.lifetime.site import Site
 from fowtio.lifetime.verdict.bounds import at_worst, utilisations
 from fowtio.lifetime.verdict.by_wind_speed import WindStatistics, wind_statistics
 from fowtio.lifetime.verdict.deficits import LowerBounds, lower_bounds
 from fowtio.lifetime.verdict.stability import floater_stability
 from fowtio.report.quantities import LOAD_UNITS
-from fowtio.study.site import Site
 from model.conventions import even_angles
 from model.describe import brief_repr
 from model.loads.fatigue import SECONDS_PER_YEAR, TubeSection

@@ -14,15 +14,16 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.design_cases import pitched_rotor
+from fowtio.lifetime.hull import designed_hull
 from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
 from model.loads.resultants import HEEL
-from model.mooring.system import mooring_state
-from model.sizing.floater import ballast_of, has_tendons, tower_and_top_mass
+from model.mooring.system import line_pull, mooring_state
+from model.sizing.floater import has_tendons
 from model.sizing.hull import Hull
-from model.sizing.lines import line_pull
 from model.sizing.stability import IntactStability, intact_stability
 from model.sizing.tanks import DENSEST_WATER, Ballast
+from model.turbine.structure.total_mass import tower_and_top_mass
 
 
 def why_unchecked(model: Model) -> str:
@@ -37,7 +38,7 @@ def floater_stability(loads: LoadTable) -> IntactStability | None:
     model = loads.model
     if why_unchecked(model) or not (wind_force := max(_wind_forces(loads), default=0.0)):
         return None
-    hull, platform = model.designed_hull, model.structure.platform
+    hull, platform = designed_hull(model), model.structure.platform
     assert hull is not None
 
     # The lines restore nothing, but their pull acts as a weight at the fairleads.
@@ -56,7 +57,7 @@ def floater_stability(loads: LoadTable) -> IntactStability | None:
         weight=masses.sum() * model.gravity,
         centre_height=float(np.average(heights, weights=masses)),
         wind_moment=wind_force * lever,
-        slack=ballast_of(hull, platform).slack,
+        slack=hull.ballast_of(platform).slack,
         openings=tower_foot[None] if hull.openings is None else hull.openings,
         gravity=model.gravity,
     )
@@ -75,9 +76,9 @@ def compartment_note(hull: Hull, ballast: Ballast) -> str:
 
 def stability_assumptions(model: Model) -> Iterator[str]:
     """Yield what the check of stability assumes about tanks and openings."""
-    if (hull := model.designed_hull) is None or why_unchecked(model):
+    if (hull := designed_hull(model)) is None or why_unchecked(model):
         return
-    if (ballast := ballast_of(hull, model.platform)).water_mass:
+    if (ballast := hull.ballast_of(model.platform)).water_mass:
         yield f"For the stability, {compartment_note(hull, ballast)}."
     if hull.openings is None:
         yield "The hull is taken as watertight until the foot of the tower is immersed (openings)."

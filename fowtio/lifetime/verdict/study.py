@@ -39,6 +39,8 @@ from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength, line_strengths, strength_alerts
+from fowtio.lifetime.site import Site
+from fowtio.lifetime.site_checks import site_alerts
 from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.criteria import (
     Criterion,
@@ -50,12 +52,10 @@ from fowtio.lifetime.verdict.governing import assumption_alerts, lifetime_alerts
 from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
-from fowtio.results.checks import site_alerts
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import with_design_physics
 from fowtio.study.load_case_table import LoadCases
-from fowtio.study.site import Site
 from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
 from model.loads.fatigue import RAINFLOW, TubeSection

@@ -19,6 +19,7 @@ from fowtio.lifetime.load_cases import EXTRAPOLATED, NORMAL, conditions_label
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import worst_by_line
 from fowtio.lifetime.moorings.report import factor_rows
+from fowtio.lifetime.site import Site
 from fowtio.lifetime.verdict.by_wind_speed import WindStatistics
 from fowtio.lifetime.verdict.deficits import LowerBounds
 from fowtio.lifetime.verdict.plan import condition_columns
@@ -34,7 +35,6 @@ from fowtio.report.quantities import (
 )
 from fowtio.report.table import ROW, Leading, Table, columns, table_of, transposed
 from fowtio.results.corrections import corrected_subject, correction_sentence
-from fowtio.study.site import Site
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.environment.metocean.contours import highest_sea
 from model.environment.metocean.joint_distribution import WIND, marginal_mean

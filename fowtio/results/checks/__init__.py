@@ -26,14 +26,12 @@ from fowtio.results.checks import (
     moorings,
     results,
     rotor,
-    site,
     turbine,
 )
 from fowtio.results.checks.inputs import input_alerts
 from fowtio.results.checks.registry import run_checks
 from fowtio.results.checks.results import require_stable
 from fowtio.study.building.source import source_of
-from fowtio.study.site import Site
 from model.dynamics.settings import Settings
 from model.reuse import shared_results
 
@@ -45,9 +43,9 @@ __all__ = [
     "model_alerts",
     "point_alerts",
     "require_stable",
-    "site_alerts",
     "table_alerts",
     "first_few",
+    "require_plausible",
 ]
 SUBJECTS = (
     turbine,
@@ -62,22 +60,8 @@ SUBJECTS = (
     frequencies,
     results,
     linear_range,
-    site,
 )
 """Modules whose import registers their checks."""
-
-
-def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
-    """Return how the water depth and hub height of a site differ from those of a model.
-
-    Raises
-    ------
-    CheckError
-        The hull touches the seabed.
-    """
-    alerts = run_checks("site", (model, site), cases=())
-    require_plausible(alerts, path=site.path)
-    return tuple(alerts)
 
 
 def model_alerts(

@@ -13,6 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
+from model.mooring.connections import power_cables
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import (
     MooringState,
@@ -22,7 +23,6 @@ from model.mooring.system import (
     tension_names,
     uplift_angles,
 )
-from model.sizing.broken_line import power_cables
 
 _FIBRE_DENSITY = 2000.0  # kg/m³; polyester has 1380
 _DESCENDING = 0.05  # of a line; on a seabed, so much of it changes the tension by about 1 %

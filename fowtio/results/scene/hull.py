@@ -12,12 +12,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.report.table import number
 from fowtio.results.scene import panels as surface
-from fowtio.study.building.hull import study_shape
-from fowtio.study.hull.meshes import hull_meshes
-from fowtio.study.hull.panels import whole
-from fowtio.study.hull.union_mesh import union_surface
 from model.hydro.strip.shape import MemberShape
-from model.turbine.structure.turbine import TurbineStructure
 
 SAME_VOLUME = 0.05  # a coarse mesh displaces a few per cent less than the hull
 _AROUND, _AROUND_BRACE = 20, 6  # panels on the circumference of members
@@ -61,21 +56,6 @@ def mesh_hull(panels: np.ndarray, name: str, freeboard: float) -> HullShape:
         if freeboard > 0:
             source += " Its waterline is extended upwards to the tower base."
     return HullShape(panels=surface.coarsened(panels), source=source)
-
-
-def named_panels(path: Path, structure: TurbineStructure) -> np.ndarray:
-    """Return the panels (panels, 4, 3) [m] of a study's HullFile.
-
-    The `structure` of the turbine stands on it. The file names a mesh or describes a hull.
-    """
-    file = study_shape(path, structure)
-    if file.hull is None and is_mesh(mesh := path.parent / file.shape["file"]):
-        return read_mesh(mesh) * file.shape.get("scale", 1.0)
-    if file.hull is None or file.kind == "barge":  # a moonpool is no member
-        return whole(hull_meshes(file)[0])
-    if file.kind == "members":
-        return union_surface(file.hull.members)
-    return member_hull(file.hull.members).panels
 
 
 def mesh_beside(coefficients: Path, volume: float) -> tuple[Path, np.ndarray] | None:

@@ -8,16 +8,10 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.results.scene.geometry import Scene
-from fowtio.results.scene.hull import (
-    HullShape,
-    member_hull,
-    mesh_beside,
-    mesh_hull,
-    named_panels,
-    outline_hull,
-)
+from fowtio.results.scene.hull import HullShape, member_hull, mesh_beside, mesh_hull, outline_hull
 from fowtio.results.scene.panels import displaced_volume, joined
 from fowtio.study.building.source import Source, source_of
+from fowtio.study.hull_file import read_study_hull
 from model.conventions import about_axis
 
 _MOST_OF_THE_HULL = 0.7  # of the displaced volume; members with less are drag elements only
@@ -52,7 +46,8 @@ def _hull(model: Model) -> HullShape:
         return replace(shape, panels=joined([shape.panels, slender_panels]))
 
     if source and source.study.hull:
-        return with_mesh(named_panels(source.study.hull, model.structure), source.study.hull.name)
+        panels = read_study_hull(source.study.hull, model.structure).panels()
+        return with_mesh(panels, source.study.hull.name)
 
     of_members = member_hull(members)
     if displaced_volume(of_members.panels) >= _MOST_OF_THE_HULL * volume:

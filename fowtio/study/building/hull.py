@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from pathlib import Path
 
 import numpy as np
 
@@ -14,12 +13,11 @@ from fowtio.errors import CaseError, ModelError, Problem
 from fowtio.formats.deck.hydro import deck_bodies
 from fowtio.formats.deck.modules import Modules
 from fowtio.study.building.parts import deck_members, study_members
-from fowtio.study.hull.file import HullFile, read_hull
+from fowtio.study.hull_file import read_study_hull
 from fowtio.study.study_file import Study
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import ElasticHull, SectionLoad, end_loads
 from model.hull.tower import base_moments, tower_beams
-from model.sizing.frame import hull_with_frame
 from model.turbine.structure.tower import Tower
 from model.turbine.structure.turbine import TurbineStructure
 
@@ -134,21 +132,14 @@ def _mass_centre_alerts(hull: ElasticHull, platform: RigidBody) -> Iterator[Aler
         yield Alert(severity=WARNING, code="hull_loads", message=text, remedy=remedy)
 
 
-def study_shape(path: Path, structure: TurbineStructure) -> HullFile:
-    """Return the contents of a study's HullFile, in the frame of the model that has a turbine."""
-    file = read_hull(path, tower_base=structure.tower.base_height)
-    return file.under_tower(structure.reference_point)
-
-
 def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
     """Return the elastic hull whose frame follows from the study's HullFile; raise CaseError."""
-    base = structure.tower.base_height
-    shape = study_shape(study.hull, structure).hull if study.hull else None
-    if shape is None:
+    file = read_study_hull(study.hull, structure) if study.hull else None
+    if file is None or file.hull is None:
         text = "HullModes needs a deck with SubDyn (CompSub 1), or a HullFile with dimensions"
         raise _error(study, text)
     try:
-        return hull_with_frame(shape, structure.platform.mass, base)
+        return file.elastic()
     except ValueError as error:
         raise _error(study, f"HullModes cannot be used with {study.hull}: {error}") from None
 
@@ -156,7 +147,7 @@ def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
 def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Alert]]:
     """Return the model with the designed hull and the tower of a study, and a note on the tower."""
     if study.reballast and study.hull:
-        hull = study_shape(study.hull, model.structure).hull
+        hull = read_study_hull(study.hull, model.structure).hull
         if hull is None:
             raise _error(study, f"Reballast needs a hull with tanks, but {study.hull} is a mesh")
         model = replace(model, designed_hull=hull)

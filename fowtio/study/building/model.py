@@ -66,8 +66,8 @@ from model.hydro.qtf import QTF
 from model.hydro.strip.drag import drag_members, surface_drag
 from model.hydro.strip.inertia import drift_members
 from model.hydro.strip.members import Members
+from model.mooring.connections import power_cables
 from model.mooring.network import MooringSystem, assumed_dynamics
-from model.sizing.broken_line import power_cables
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
 from model.turbine.structure.dampers import Damper

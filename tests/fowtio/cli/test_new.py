@@ -6,7 +6,7 @@ import pytest
 
 import fowtio
 from fowtio.design.bem.sources import database_coefficients
-from fowtio.study.hull.file import read_hull
+from fowtio.design.hull.file import read_hull
 
 DATABASE_HULL = """kind = "semi"
 diameter = 17.0

@@ -13,7 +13,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.study.optimisation import load_optimisation
+from fowtio.design.optimisation.file import load_optimisation
 from tests.support import ROOT
 
 SITES = ROOT / "validation" / "sites"

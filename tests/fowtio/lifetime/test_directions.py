@@ -8,7 +8,7 @@ import pytest
 import fowtio
 from fowtio import FatigueSettings, LoadCase, SeaState
 from fowtio.lifetime.directions import directions_of
-from fowtio.study.site import load_site
+from fowtio.lifetime.site import load_site
 from tests.support.models import shared_model
 
 SITE = load_site("sardinia")

@@ -19,11 +19,11 @@ from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.load_cases import site_settings
 from fowtio.lifetime.load_table import load_table
+from fowtio.lifetime.site import load_site
+from fowtio.lifetime.site_checks import site_alerts
 from fowtio.lifetime.verdict.study import fatigue_study, tower_section
-from fowtio.results.checks import site_alerts
 from fowtio.study.building.model import build
 from fowtio.study.load_cases import Parked
-from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.metocean.bins import binned_states
 from model.environment.metocean.joint_distribution import sample

@@ -15,8 +15,8 @@ from fowtio.lifetime.contours.fit_checks import fit_alerts, length_alerts
 from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.hindcast.extremes import contour_cases
 from fowtio.lifetime.isolines import site_isolines
+from fowtio.lifetime.site import load_site, write_site
 from fowtio.lifetime.sources import read_cases
-from fowtio.study.site import load_site, write_site
 from model.environment.metocean.bins import binned_states, expected_sea
 from model.environment.metocean.joint_distribution import (
     HEIGHT,

@@ -16,11 +16,11 @@ from fowtio.errors import CaseError, ModelError
 from fowtio.events import event_case
 from fowtio.lifetime.design_cases import BinWidths, site_load_cases
 from fowtio.lifetime.sections import contemporaneous_loads
+from fowtio.lifetime.site import write_site
 from fowtio.lifetime.verdict.plan import coverage
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.results.inputs import provenance_of
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
-from fowtio.study.site import write_site
 from model.loads.contemporaneous import channel_covariance
 from model.values import leaves
 from tests.support.models import shared_model

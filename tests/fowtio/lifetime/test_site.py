@@ -14,8 +14,8 @@ from fowtio.formats.metocean.record import read_metocean
 from fowtio.lifetime.contours.record_fit import describe_report, site_of_record
 from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.contours.study import contour_study
+from fowtio.lifetime.site import load_site, site_text, write_site
 from fowtio.study.schemas.schema import shipped_files
-from fowtio.study.site import load_site, site_text, write_site
 from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
 
 pytestmark = pytest.mark.extended

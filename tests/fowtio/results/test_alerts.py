@@ -15,6 +15,7 @@ from fowtio.analysis.validity import REMEDIES
 from fowtio.errors import CheckError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import write_moordyn
+from fowtio.lifetime import site_checks  # noqa: F401 (it registers its checks)
 from fowtio.report.html import alerts_html
 from fowtio.results.checks import all_alerts, operating_point_alerts, table_alerts
 from fowtio.results.checks.registry import CHECKS, run_checks

@@ -9,6 +9,8 @@ import numpy as np
 import pytest
 from matplotlib.text import Text
 
+from fowtio.design.hull.meshes import barge_mesh
+from fowtio.design.hull.panels import whole
 from fowtio.errors import FormatError
 from fowtio.formats.mesh import read_mesh
 from fowtio.report.plot import RC
@@ -16,8 +18,6 @@ from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.hull import mesh_hull
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.scene.panels import MAX_PANELS, displaced_volume, normals
-from fowtio.study.hull.meshes import barge_mesh
-from fowtio.study.hull.panels import whole
 from model.hydro.strip.members import Members
 
 BARGE = barge_mesh(60.0, 40.0, 6.0, moonpool=10.0, size=10.0)

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from scipy.special import gamma, ndtr
 
-from fowtio.study.site import load_site
+from fowtio.lifetime.site import load_site
 from model.environment.metocean.contours import reliability_index
 from model.environment.metocean.joint_distribution import (
     marginal_mean,

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from scipy.special import h2vp
 
-from fowtio.study.hull.panels import revolved
+from fowtio.design.hull.panels import revolved
 from model.environment.airy import wavenumber
 from model.hydro.long_waves import hull_flow, still_added_mass, wave_force
 

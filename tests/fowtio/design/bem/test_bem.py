@@ -28,12 +28,8 @@ from fowtio.design.bem.solver import (
     far_field,
     solve_frequency,
 )
-from fowtio.errors import FormatError, ModelError
-from fowtio.formats.hydro.wamit import read_wamit
-from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
-from fowtio.progress import sent_to
-from fowtio.study.hull.file import read_hull
-from fowtio.study.hull.meshes import (
+from fowtio.design.hull.file import read_hull
+from fowtio.design.hull.meshes import (
     barge_mesh,
     closed_form,
     hull_meshes,
@@ -41,7 +37,11 @@ from fowtio.study.hull.meshes import (
     semi_mesh,
     spar_mesh,
 )
-from fowtio.study.hull.panels import HullMesh, mesh_hydrostatics, revolved
+from fowtio.design.hull.panels import HullMesh, mesh_hydrostatics, revolved
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.hydro.wamit import read_wamit
+from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
+from fowtio.progress import sent_to
 from model.environment.airy import wavenumber
 from model.sizing.families import oc4, semisubmersible, tension_leg_platform
 

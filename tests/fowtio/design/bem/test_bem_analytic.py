@@ -18,8 +18,8 @@ from fowtio.design.bem.solver import (
     far_field,
     solve_frequency,
 )
-from fowtio.study.hull.file import read_hull
-from fowtio.study.hull.meshes import barge_mesh, spar_mesh
+from fowtio.design.hull.file import read_hull
+from fowtio.design.hull.meshes import barge_mesh, spar_mesh
 from model.hydro.far_field import far_field_drift
 
 pytestmark = pytest.mark.extended

@@ -14,9 +14,9 @@ from typer.testing import CliRunner
 from fowtio.cli import app
 from fowtio.design.bem.solution import solve_hull
 from fowtio.design.bem.solver import BemSettings, capytaine_body, far_field, solve_frequency
-from fowtio.study.hull.file import read_hull
-from fowtio.study.hull.meshes import spar_mesh
-from fowtio.study.hull.panels import whole
+from fowtio.design.hull.file import read_hull
+from fowtio.design.hull.meshes import spar_mesh
+from fowtio.design.hull.panels import whole
 
 OMEGAS = (0.6, 1.0)
 WATER = (

@@ -11,14 +11,14 @@ from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.floater.from_hull import propose_study
 from fowtio.design.floater.hull_moorings import propose_moorings
 from fowtio.design.floater.turbine import read_turbine
+from fowtio.design.hull.file import read_hull
+from fowtio.design.hull.meshes import panel_mesh
+from fowtio.design.hull.panels import mesh_hydrostatics
 from fowtio.errors import FowtioError
 from fowtio.resources import case_folder, template_folder
 from fowtio.results.checks import operating_point_alerts
-from fowtio.results.scene.hull import named_panels
 from fowtio.study.building.operating_points import assemble_study
-from fowtio.study.hull.file import read_hull
-from fowtio.study.hull.meshes import panel_mesh
-from fowtio.study.hull.panels import mesh_hydrostatics
+from fowtio.study.hull_file import read_study_hull
 from model.conventions import move_matrix
 from model.sizing.families import semisubmersible
 from model.sizing.joined_hull import JoinedHull
@@ -374,7 +374,9 @@ def test_further_masses_are_added_with_their_copies(tmp_path):
 @pytest.mark.extended
 def test_the_drawing_of_a_union_encloses_its_volume():
     path = template_folder("hulls") / "members.toml"
-    a, b, c, d = np.moveaxis(named_panels(path, read_turbine("nrel5mw").structure), 1, 0)
+    a, b, c, d = np.moveaxis(
+        read_study_hull(path, read_turbine("nrel5mw").structure).panels(), 1, 0
+    )
     volume = np.sum(a * (np.cross(b, c) + np.cross(c, d))) / 6
     columns = 3 * np.pi * 8**2 * 35
     between = 46 * np.sqrt(3) - 16  # the length of pontoons and beams between the walls

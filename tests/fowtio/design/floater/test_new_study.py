@@ -12,6 +12,7 @@ from fowtio.design.floater.from_hull import new_study
 from fowtio.design.floater.report import write_examples
 from fowtio.design.floater.turbine import TURBINES as TURBINE_NAMES
 from fowtio.design.floater.turbine import read_turbine
+from fowtio.design.hull.file import read_hull
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
@@ -21,7 +22,6 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.scene.panels import normals
 from fowtio.study.building.operating_points import assemble_study, check_study
-from fowtio.study.hull.file import read_hull
 from model.hydro.coefficients import excitation_at, radiation_at
 from model.sizing.lines import state_under_thrust
 from model.sizing.station_keeping import DYNAMICS, catenary_mooring

@@ -9,10 +9,10 @@ import fowtio
 from fowtio.design.floater.from_hull import propose_study
 from fowtio.design.floater.report import new_document
 from fowtio.design.floater.turbine import read_turbine
+from fowtio.design.hull.file import hull_dimensions
 from fowtio.design.optimisation.run import designs_of
 from fowtio.errors import ModelError
 from fowtio.resources import template_folder
-from fowtio.study.hull.file import hull_dimensions
 from model.dynamics.equilibrium import equilibrium
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state

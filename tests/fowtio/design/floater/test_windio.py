@@ -8,9 +8,9 @@ import pytest
 import yaml
 
 import fowtio
+from fowtio.design.hull.file import read_hull
 from fowtio.errors import FowtioError
 from fowtio.study.building.operating_points import assemble_study
-from fowtio.study.hull.file import read_hull
 from validation.tools.third_party import SHARED
 
 

@@ -8,6 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.design.hull.file import changed_hull, hull_dimensions, read_hull
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.command import _export_fmu
 from fowtio.design.optimisation.evaluate import evaluate
@@ -16,7 +17,6 @@ from fowtio.design.optimisation.run import designs_of, optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
 from fowtio.errors import CaseError
 from fowtio.report.folder import write_document
-from fowtio.study.hull.file import changed_hull, hull_dimensions, read_hull
 from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
 from tests.support import SEARCHES

@@ -14,12 +14,12 @@ from scipy.special import ndtr
 import fowtio.design.optimisation.archive as history
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.file import FrequencyBand, load_optimisation
 from fowtio.design.optimisation.genetic import algorithm_of, evolve
 from fowtio.design.optimisation.run import designs_of, optimise_study, relative_values
 from fowtio.design.optimisation.search import pareto_front, polish, search
 from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.parallel import workers
-from fowtio.study.optimisation import FrequencyBand, load_optimisation
 from model.environment.metocean.joint_distribution import variable_to_normal
 from model.sizing.quantities import Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
@@ -357,7 +357,7 @@ def test_a_cluster_that_is_not_there_is_said():
 
 
 def test_no_feasible_design_says_what_it_fails_at(tuscany):
-    from fowtio.study.optimisation import ConstraintEntry
+    from fowtio.design.optimisation.file import ConstraintEntry
 
     stage = replace(tuscany.stages[0], population=6, generations=1)
     never = ConstraintEntry(

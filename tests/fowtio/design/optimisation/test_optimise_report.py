@@ -13,6 +13,7 @@ import pytest
 from openpyxl import load_workbook
 
 from fowtio.design.optimisation import tables
+from fowtio.design.optimisation.file import FrequencyBand, load_optimisation
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
@@ -20,7 +21,6 @@ from fowtio.design.optimisation.statements import assumptions, sensitivity_state
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
-from fowtio.study.optimisation import FrequencyBand, load_optimisation
 from model.sizing.quantities import QUANTITIES, Constraint, split_name
 from model.sizing.space import DIMENSIONS, DesignVariable
 from validation.tools.published import completed

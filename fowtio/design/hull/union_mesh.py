@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 import scipy
 
-from fowtio.study.hull.panels import WATERLINE_POWER, HullMesh, quads
+from fowtio.design.hull.panels import WATERLINE_POWER, HullMesh, quads
 from model.conventions import about_axis, even_angles, unit_vector
 from model.hydro.strip.shape import between
 from model.sizing.hull import Member

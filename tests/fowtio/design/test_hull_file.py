@@ -3,9 +3,9 @@
 import pytest
 
 import fowtio
+from fowtio.design.hull.file import read_hull
 from fowtio.errors import CaseError, FormatError
 from fowtio.resources import case_folder
-from fowtio.study.hull.file import read_hull
 
 
 @pytest.fixture

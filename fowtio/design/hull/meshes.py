@@ -11,10 +11,8 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.errors import FormatError, ModelError, install_hint
-from fowtio.formats.mesh import is_mesh, read_mesh
-from fowtio.study.hull.file import HullFile
-from fowtio.study.hull.panels import (
+from fowtio.design.hull.file import HullFile
+from fowtio.design.hull.panels import (
     WATERLINE_POWER,
     HullMesh,
     PanelSize,
@@ -23,7 +21,9 @@ from fowtio.study.hull.panels import (
     lid_disc,
     revolved,
 )
-from fowtio.study.hull.union_mesh import union_mesh
+from fowtio.design.hull.union_mesh import union_mesh
+from fowtio.errors import FormatError, ModelError, install_hint
+from fowtio.formats.mesh import is_mesh, read_mesh
 from model.sizing.hull import Hull
 
 _THIN_PLATE = 0.05  # thickness over diameter

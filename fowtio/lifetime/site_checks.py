@@ -4,13 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from fowtio.alerts import ERROR, INFO
+from fowtio.alerts import ERROR, INFO, Alert, require_plausible
 from fowtio.analysis.model import Model
+from fowtio.lifetime.site import Site
 from fowtio.results.checks.hull import draft
-from fowtio.results.checks.registry import Finding, check
-from fowtio.study.site import Site
+from fowtio.results.checks.registry import Finding, check, run_checks
 
 _DEEPER = 0.1  # fraction of the depth that changes the length and pretension of mooring lines
+
+
+def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
+    """Return how the water depth and hub height of a site differ from those of a model.
+
+    Raises
+    ------
+    CheckError
+        The hull touches the seabed.
+    """
+    alerts = run_checks("site", (model, site), cases=())
+    require_plausible(alerts, path=site.path)
+    return tuple(alerts)
 
 
 @check(

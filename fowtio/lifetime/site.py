@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from fowtio.atomic import write_file
+from fowtio.study.load_case_table import Conditions
 from fowtio.study.load_cases import MAX_TIDE, TURBULENCE_CLASSES, turbulence_kind
 from fowtio.study.schemas.kinds import LENGTH, TEXT, choice, number
 from fowtio.study.schemas.schema import (
@@ -63,10 +64,16 @@ class Site:
     depth: float = entry("WaterDepth", LENGTH, "water depth")
     wind_height: float = entry("WindHeight", LENGTH, "height of the wind speeds below", 10.0)
     hub_height: float = entry("HubHeight", LENGTH, "height of the turbine's hub")
-    shear: float = entry("ShearExp", number(minimum=0), "exponent of the wind profile", 0.14)
+    shear: float = entry(
+        "ShearExp", number(minimum=0), "exponent of the wind profile", Conditions.shear
+    )
     state_duration: float = entry("StateDuration", _HOURS, "duration of a sea state", 1.0)
-    cut_in: float = entry("CutIn", _SPEED, "lowest wind speed of operation, at the hub", 4.0)
-    cut_out: float = entry("CutOut", _SPEED, "highest wind speed of operation, at the hub", 25.0)
+    cut_in: float = entry(
+        "CutIn", _SPEED, "lowest wind speed of operation, at the hub", Conditions.cut_in
+    )
+    cut_out: float = entry(
+        "CutOut", _SPEED, "highest wind speed of operation, at the hub", Conditions.cut_out
+    )
     gamma: float | None = entry(
         "Gamma", number(above=0), "JONSWAP peak factor; DEFAULT: from Hs and Tp", None
     )

@@ -3,8 +3,8 @@
 import numpy as np
 import pytest
 
+from fowtio.design.hull.file import hull_dimensions, read_hull
 from fowtio.errors import FowtioError
-from fowtio.study.hull.file import hull_dimensions, read_hull
 
 
 def spar(folder, draft, parameters="size = 10"):

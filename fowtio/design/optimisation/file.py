@@ -10,11 +10,12 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
+from fowtio.design.cost_entries import CostFile, read_cost
+from fowtio.design.hull.file import dimension_named, fixed_inertia, hull_dimensions, read_hull
 from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
-from fowtio.study.cost import CostFile, read_cost
-from fowtio.study.hull.file import dimension_named, fixed_inertia, hull_dimensions, read_hull
+from fowtio.lifetime.site import Site, load_site
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.schemas.kinds import (
     FILE,
@@ -36,7 +37,6 @@ from fowtio.study.schemas.schema import (
     entry,
     read_by_schema,
 )
-from fowtio.study.site import Site, load_site
 from fowtio.study.study_file import ANCHORS, DIRECTIONS, SETTINGS, DesignLimits, Options
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr

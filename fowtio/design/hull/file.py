@@ -15,11 +15,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.errors import CaseError, FormatError, ModelError, Problem
-from fowtio.formats.bounded import parse_toml
-from fowtio.formats.openfast.edit import relative_path
-from fowtio.formats.text import read_text
-from fowtio.study.hull.members import (
+from fowtio.design.hull.members import (
     DENSITY,
     LENGTHS,
     PLACE,
@@ -31,9 +27,13 @@ from fowtio.study.hull.members import (
     named,
     opening_points,
 )
-from fowtio.study.hull.parameters import PARAMETERS, evaluated, is_number
-from fowtio.study.hull.union_mesh import symmetry_of
-from fowtio.study.hull.windio import SUFFIXES, read_windio
+from fowtio.design.hull.parameters import PARAMETERS, evaluated, is_number
+from fowtio.design.hull.union_mesh import symmetry_of
+from fowtio.design.hull.windio import SUFFIXES, read_windio
+from fowtio.errors import CaseError, FormatError, ModelError, Problem
+from fowtio.formats.bounded import parse_toml
+from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.text import read_text
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
 from model.names import nearest

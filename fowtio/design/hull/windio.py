@@ -17,17 +17,17 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.design.hull.members import SEA_WATER, GivenLines, member_line, sound_hull
 from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.bounded import parse_yaml
 from fowtio.formats.text import read_text
 from fowtio.lazy import yaml
-from fowtio.study.hull.members import SEA_WATER, GivenLines, member_line, sound_hull
 from model.conventions import about_axis
 from model.hydro.strip.shape import between
+from model.loads.line_components import COMPONENTS
 from model.mooring.system import MooringSystem
 from model.names import nearest
 from model.reuse import cached_property
-from model.sizing.components import COMPONENTS
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.lines import LineType, Water
 from model.sizing.members import SAME_POINT, MemberLayout

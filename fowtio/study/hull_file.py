@@ -1,0 +1,35 @@
+"""What the core needs of a study's HullFile, which the design tool reads."""
+
+from __future__ import annotations
+
+import pkgutil
+from pathlib import Path
+from typing import Protocol
+
+from numpy.typing import NDArray
+
+from fowtio.analysis.model import BallastedHull
+from model.hull.elastic import ElasticHull
+from model.turbine.structure.turbine import TurbineStructure
+
+# The core imports nothing from the design tool, and loads it only for a study with a hull file.
+_READER = "fowtio.design.hull.in_study:HullUnderTurbine"
+
+
+class StudyHull(Protocol):
+    """A hull file, in the frame of the turbine that stands on it."""
+
+    @property
+    def hull(self) -> BallastedHull | None:
+        """The hull with its tanks; None if the file only names a mesh."""
+
+    def elastic(self) -> ElasticHull:
+        """Return the frame of the `hull`; raise ValueError if it is no frame of beams."""
+
+    def panels(self) -> NDArray:
+        """Return the corners (panels, 4, 3) of its surface [m], for a drawing."""
+
+
+def read_study_hull(path: Path, structure: TurbineStructure) -> StudyHull:
+    """Read the HullFile of a study whose turbine has a `structure`."""
+    return pkgutil.resolve_name(_READER)(path, structure)
