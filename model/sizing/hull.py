@@ -410,8 +410,8 @@ class Hull:
     def ballasted(self, mass: float, moment: NDArray) -> tuple[RigidBody, Ballast, NDArray]:
         """Return the platform of a mass [kg] with the first moments (2,) [kg m], and its ballast.
 
-        The third result is the part (2,) of the moments that the tanks cannot give. The platform has
-        it nevertheless, as if its ballast were stowed off centre.
+        The third result is the part (2,) of the moments that the tanks cannot give.
+        The platform has it nevertheless, as if its ballast were stowed off centre.
         """
         # The moments are ∫ p pᵀ dm with p = (x, y, z, 1). Their last row holds the first moments,
         # and the parallel-axis theorem moves the second moments to the centre of mass.
