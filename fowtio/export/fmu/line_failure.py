@@ -7,6 +7,7 @@ from dataclasses import replace
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
+from fowtio.progress import log
 from model.state_space.leg_tables import FailingMoorings, failing_moorings
 
 
@@ -33,6 +34,7 @@ def leg_tables(model: Model, point: OperatingPoint) -> FailingMoorings:
         mooring = replace(mooring, dynamics=model.mooring.dynamics, current=None)
     hydro = point.system.hydro
     buoyancy = hydro.density * hydro.gravity * hydro.length_scale**3
+    log.info("tabulating the legs of the moorings")  # bridles take a minute
     try:
         return failing_moorings(mooring, point.mean.mooring.offset, buoyancy)
     except ValueError as error:

@@ -38,11 +38,12 @@ def test_the_command_reports_the_peaks_of_openfast(cli, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_floater_with_three_lines_turns_out_of_range(cli, oc4_folder, tmp_path):
+def test_a_floater_with_three_lines_drifts_past_its_anchors(cli, oc4_folder, tmp_path):
     study = oc4_folder / "oc4_operating.fowt"
     options = "--duration", 1500, "--no-figures", "--json", "-o", tmp_path
-    report = json.loads(cli("simulate", study, "--fail-line", "1", *options).out)
-    assert "event_range" in {alert["code"] for alert in report["alerts"]}
+    report = json.loads(cli("simulate", study, "--fail-line", "2", *options).out)
+    assert report["line_failure"]["offset"] > 418.8  # m, the x of both remaining anchors
+    assert "event_range" not in {alert["code"] for alert in report["alerts"]}
 
 
 @pytest.mark.extended

@@ -51,7 +51,8 @@ def failure_trial(bench: Bench) -> Iterator[TrialFinding]:
     assert point.system.mooring is not None
     assert point.mean.mooring is not None
     pull = fairlead_forces(point.system.mooring, point.mean.mooring)
-    shifts = _shifts(bench, -pull[:, :2] / np.maximum(np.hypot(*pull.T[:2]), 1.0)[:, None])
+    away = np.arctan2(-pull[:, 1], -pull[:, 0])  # any direction suits an upright tendon
+    shifts = _shifts(bench, np.column_stack([np.cos(away), np.sin(away)]))
     yield _finding("line failure", [_error(bench, shift, k) for k, shift in enumerate(shifts)])
 
 
