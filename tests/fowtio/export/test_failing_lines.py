@@ -82,6 +82,7 @@ def test_the_status(semi, inputs, stays_in_range):
     assert _run(semi, 200.0, inputs, ["Status.InRange"]).all() == stays_in_range
 
 
+@pytest.mark.slow
 def test_nothing_changes_before_a_failure_or_without_the_group(semi, tmp_path):
     plain = _export(tmp_path, ["platform_force"], check=None)
     pushed = {"Platform.ExternalForceX": 1e6}
