@@ -50,6 +50,8 @@ class Beam:
         One for each of its elements, which are equally long.
     ends : tuple of BeamSection
         At the joints, if it tapers.
+    member : str
+        Name of the hull's member to which it belongs, if that is known.
     """
 
     name: str
@@ -57,6 +59,7 @@ class Beam:
     axes: NDArray
     sections: tuple[BeamSection, ...]
     ends: tuple[BeamSection, ...] = ()
+    member: str = ""
 
 
 @dataclass(frozen=True, eq=False)

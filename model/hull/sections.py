@@ -25,18 +25,20 @@ class BeamSection:
         G A_s along x and y, E A, E I about x and y, and G J. It is infinite in a rigid link.
     inertia : (4,) array
         Mass, and rotary inertia about x, y and z.
-    stress : (3,) array or None
-        Largest nominal stress of a tube per axial force, and per moment about x and y.
-    diameter, wall : float
-        Outer diameter and wall thickness of a tube.
+    material : tuple of float
+        The moduli E and G, and the density.
+    size : tuple of float
+        The outer diameter of a tube, or the sides A and B of a box; otherwise empty.
+    wall : float
+        Their wall thickness; half of the width of a solid section.
     pretension : float or None
         Pretension of a cable; None for a beam or a rigid link.
     """
 
     rigidity: NDArray
     inertia: NDArray
-    stress: NDArray | None = None
-    diameter: float = 0.0
+    material: tuple[float, ...] = ()
+    size: tuple[float, ...] = ()
     wall: float = 0.0
     pretension: float | None = None
 
@@ -54,6 +56,7 @@ def general_section(
     return BeamSection(
         rigidity=moduli * [along_x, along_y, area, about_x, about_y, torsion],
         inertia=density * np.array([area, about_x, about_y, polar]),
+        material=(young, shear, density),
     )
 
 
@@ -80,13 +83,7 @@ def tube_section(
     section = general_section(
         young, shear, density, area, shear_area, shear_area, moment, moment, polar, polar
     )
-    stress_per_moment = diameter / 2 / moment
-    return replace(
-        section,
-        stress=np.array([1 / area, stress_per_moment, stress_per_moment]),
-        diameter=diameter,
-        wall=wall,
-    )
+    return replace(section, size=(diameter,), wall=wall)
 
 
 def box_section(
@@ -116,9 +113,10 @@ def box_section(
         torsion = area * outer.min() ** 2 * (1 / 3 - 0.21 * slender * (1 - slender**4 / 12))
         divisor = np.full(2, 12 + 11 * poisson)
     shear_areas = area * 10 * (1 + poisson) / divisor
-    return general_section(
+    section = general_section(
         young, shear, density, area, *shear_areas, *moments, moments.sum(), torsion
     )
+    return replace(section, size=(side_a, side_b), wall=wall if wall > 0 else outer.min() / 2)
 
 
 def rigid_section(mass: float) -> BeamSection:

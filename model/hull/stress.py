@@ -1,4 +1,4 @@
-"""Nominal longitudinal stresses around the ends of tubular members.
+"""Nominal longitudinal stresses around the ends of steel tubes and boxes.
 
 Theory: docs/how-to/elastic_hull.md#stresses-and-fatigue
 """
@@ -19,10 +19,11 @@ from model.hull.sections import BeamSection
 POINTS = 8
 """Around a section, as DNV-RP-C203 asks for a tubular joint; the first lies on its x axis."""
 YIELD_STRENGTH = 355e6  # Pa, of the structural steel S355
+_STIFFEST_CONCRETE = 60e9  # Pa; the strength and the S-N curves of steel do not apply below this E
 
 
-class TubeEnd(NamedTuple):
-    """The start (0) or the end (1) of a tubular member."""
+class BeamEnd(NamedTuple):
+    """The start (0) or the end (1) of a tube or a box."""
 
     beam: Beam
     end: int
@@ -33,28 +34,47 @@ class TubeEnd(NamedTuple):
         return f"M{self.beam.name}J{self.end + 1}"
 
     @property
+    def label(self) -> str:
+        """The `name`, after that of the hull's member if it is known."""
+        return f"{self.beam.member} ({self.name})" if self.beam.member else self.name
+
+    @property
     def section(self) -> BeamSection:
         """The cross section at the joint."""
         return (self.beam.ends or self.beam.sections)[-self.end]
 
 
-def tube_ends(frame: BeamFrame) -> list[TubeEnd]:
-    """Return both ends of every member with a circular section."""
-    tubes = (beam for beam in frame.beams if beam.sections[0].stress is not None)
-    return [TubeEnd(beam, end) for beam in tubes for end in (0, 1)]
+def stressed_ends(frame: BeamFrame) -> list[BeamEnd]:
+    """Return both ends of every beam that is a tube or a box, and not of concrete."""
+    return [
+        BeamEnd(beam, end)
+        for beam in frame.beams
+        if beam.sections[0].size and beam.sections[0].material[0] > _STIFFEST_CONCRETE
+        for end in (0, 1)
+    ]
 
 
 def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], NDArray]:
     """Return section loads, the names of stresses, and the matrix (stresses, loads) between them.
 
-    Each of the `tube_ends` has `POINTS` stresses σ(θ) = N / A + (M_x sin θ - M_y cos θ) / W.
+    Each of the `stressed_ends` has `POINTS` stresses.
     """
     axial, about_x, about_y = 2, 3, 4  # among the components of a section load
-    ends = tube_ends(frame)
+    ends = stressed_ends(frame)
     loads = [end_load(*end, component) for end in ends for component in (axial, about_x, about_y)]
     names = [f"{end.name}Stress{k + 1}" for end in ends for k in range(POINTS)]
+    return loads, names, block_diag(*(_stress_per_load(end.section) for end in ends))
+
+
+def _stress_per_load(section: BeamSection) -> NDArray:
+    """Return the factors (points, 3) of σ = N / A + M_x y / I_x - M_y x / I_y.
+
+    The points of a box are its corners and the middles of its sides.
+    """
     angle = even_angles(POINTS)
-    # Each end has a block (points, 3) of the matrix. `section.stress` is (1 / A, 1 / W, 1 / W),
-    # with the tube's area A and section modulus W.
-    around = np.column_stack([np.ones(POINTS), np.sin(angle), -np.cos(angle)])
-    return loads, names, block_diag(*(around * end.section.stress for end in ends))
+    outline = np.array([np.cos(angle), np.sin(angle)])
+    if len(section.size) == 2:
+        outline = outline.round()
+    x, y = outline * np.reshape(section.size, (-1, 1)) / 2
+    young, *_ = section.material
+    return np.column_stack([np.ones(POINTS), y, -x]) * young / section.rigidity[2:5]

@@ -16,7 +16,7 @@ from numpy.typing import NDArray
 
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.morison import InertiaElements
-from model.hydro.strip.inertia import in_ideal_flow, inertia_elements
+from model.hydro.strip.inertia import in_ideal_flow, inertia_elements, meeting_ends
 from model.hydro.strip.members import Joint, Members, StripMember
 
 _FACE_OF_DISK = 2 / np.pi  # AxCa with which two faces have the added mass 8 ρ R³ / 3 of a disk
@@ -77,11 +77,11 @@ def _with_ideal_flow(
     # The joints must refer to the new members. Flat ends in the ideal flow act as disks.
     joints = []
     for joint in members.joints:
-        ends = tuple((replacements.get(member, member), end) for member, end in joint.ends)
-        if any(member in ideal for member, _ in joint.ends):
-            joints.append(Joint(ends=ends, added_mass=_FACE_OF_DISK))
-        else:
-            joints.append(replace(joint, ends=ends))
+        ends = tuple((replacements.get(m, m), end) for m, end in joint.ends if m not in ideal)
+        joints += [replace(joint, ends=ends)] if ends else []
+    # Ends that meet cover each other, whether or not the file gives them the same joint.
+    meeting = meeting_ends(replacements[member] for member in ideal)
+    joints += [Joint(ends=ends, added_mass=_FACE_OF_DISK) for ends in meeting.values()]
 
     # One diameter at the waterline serves all diffracting columns.
     thickest = max(

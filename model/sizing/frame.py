@@ -1,172 +1,202 @@
 """The beam frame of a hull that is given by its members.
 
-Theory: docs/how-to/elastic_hull.md#give-the-frame
+A member is a beam wherever its axis lies outside the members that have precedence. Rigid links
+cross the zones in which members meet, so a beam ends at the face of the member that carries it.
+
+Theory: docs/theory/hull_frame.md#the-frame-of-a-hull-file
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import pairwise
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import combinations, pairwise
 
 import numpy as np
 from numpy.typing import NDArray
 
-from model.hull.elastic import AttachedMass, ElasticHull
+from model.dynamics.rigid_body import RigidBody
+from model.hull.elastic import ElasticHull
 from model.hull.frame import Beam, BeamFrame, beam_axes
 from model.hull.sections import BeamSection, box_section, rigid_section, tube_section
-from model.hydro.strip.inertia import meeting_ends
-from model.hydro.strip.members import (
-    Filling,
-    Joint,
-    Members,
-    StripMember,
-    ballast_slices,
-    bodies_of,
-)
-from model.hydro.strip.shape import Solids, between
-from model.sizing.hull import STEEL_DENSITY, Hull, Member
+from model.hydro.strip.members import Members, StripMember
+from model.hydro.strip.shape import between
+from model.sizing.frame_masses import joint_masses, shell_density
+from model.sizing.hull import Hull, Member
+from model.sizing.solids import grown, inside, nearest_fraction, solid, volume_moments
 
-_STEEL = 210e9, 80.8e9, STEEL_DENSITY  # E and G [Pa], and the density
-_STATIONS = 2.0  # diameters between the stress stations of a column, at most
+_STEEL = 210e9, 80.8e9  # E and G [Pa]
+_CONCRETE = 35e9, 14.6e9  # the same, uncracked; our assumption
+_STATIONS = 2.0  # diameters between the joints of a column or a tank, at most
 _SAME_JOINT = 0.1  # of the diameter; shorter beams would only make the equations ill-conditioned
+_CONTACT = 0.05  # m; members with a smaller gap are attached to each other
 
 
-def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
-    """Return a hull as steel beams with the walls of its members, which are numbered from 1.
-
-    A brace that ends on the wall of a column is joined to its axis by a rigid link.
+def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: NDArray) -> ElasticHull:
+    """Return a hull as beams with the walls of its members. The beams are numbered from 1.
 
     Parameters
     ----------
-    hull : Hull
-        The members, with their wall thicknesses.
-    mass : float
-        Mass of the platform [kg]; what exceeds the steel is ballast.
-    base_height : float
-        Elevation of the tower base, which stands on the nearest joint [m].
+    platform : RigidBody
+        The hull with its ballast. The masses on the frame add up to it.
+    tower_base : (3,) array
+        The tower stands on the nearest section [m].
 
     Raises
     ------
     ValueError
-        The hull is a barge or a union of members, or cannot hold the ballast.
+        The hull is a barge, or its walls have more mass or inertia than the platform.
     """
     if hull.family == "barge":
         raise ValueError("a barge is no frame of beams")
-    if not hull.family:
-        raise ValueError("the frame of a hull of overlapping members must come from SubDyn")
+    spans = list(_spans(hull))
+    links = list(_links(hull, spans))
+    seat = _nearest(spans, tower_base).joint_near(tower_base)
 
-    stations, links = _stations_and_links(hull)
-    joints: dict[tuple[float, ...], int] = {}  # indices by rounded position
-
-    def beam(number: int, start: NDArray, end: NDArray, sections: list[BeamSection]) -> Beam:
-        """Return a beam between two points, and add these to the `joints` if they are new.
-
-        The sections are those of the start, of each element, and of the end.
-        """
-        first, last = (joints.setdefault(tuple(p.round(6)), len(joints)) for p in (start, end))
-        return Beam(
-            str(number),
-            (first, last),
-            beam_axes(end - start),
-            tuple(sections[1:-1]),
-            (sections[0], sections[-1]),
-        )
-
-    # Each beam has two elements, with the sections at their middles.
-    beams: list[Beam] = []
-    for member in hull.members:
-        for low, high in pairwise(sorted(stations[member])):
-            sections = [_section(member, low + x * (high - low)) for x in (0, 0.25, 0.75, 1)]
-            beams.append(beam(len(beams) + 1, member.points(low), member.points(high), sections))
-    # Each link that has a length is a massless, rigid beam of one element.
-    for start, end in (link for link in links if not np.allclose(*link)):
-        beams.append(beam(len(beams) + 1, start, end, [rigid_section(0.0)] * 3))
-
-    points = np.array(list(joints))
-    base = int(np.linalg.norm(points - [0.0, 0.0, base_height], axis=1).argmin())
+    frame = _Assembly()
+    for span in spans:
+        for low, high in pairwise(sorted(span.stations)):
+            frame.add(span.part.points([low, high]), span.sections(low, high), span.part)
+    for ends in links:
+        frame.add(ends, [rigid_section(0.0)] * 3)
+    beams = BeamFrame(
+        joints=np.array(list(frame.joints)), beams=tuple(frame.beams), base=(frame.index(seat),)
+    )
+    in_water = tuple(StripMember.of(member, potential=True) for member in hull.exposed_members)
     return ElasticHull(
-        frame=BeamFrame(joints=points, beams=tuple(beams), base=(base,)),
-        masses=tuple(_plates_and_ballast(hull, mass - hull.steel_mass)),
-        members=_in_potential_flow(hull),
+        frame=beams, masses=joint_masses(hull, beams, platform), members=Members(in_water)
     )
 
 
-def _stations_and_links(
-    hull: Hull,
-) -> tuple[dict[Member, list[float]], list[tuple[NDArray, NDArray]]]:
-    """Return where the members are divided into beams, and the links of braces to columns.
+@dataclass(eq=False)
+class _Span:
+    """A `part` of a member that becomes beams, which end at `stations`, fractions of its length.
 
-    The stations of a member are unsorted fractions of its length. A link is a pair of points [m]:
-    the end of a brace, and a station on the axis of its column, which is added if none is near.
+    `density` [kg/m³] gives the beams the mass of the member's shell. A column or a tank
+    `is_loaded` along its length, and has several beams.
     """
-    stations = {member: _stations(member) for member in hull.members}
-    links = []
-    for member in hull.members:
-        for end in (member.start, member.end):
-            host = next((other for other in hull.members if _ends_on(other, end, member)), None)
-            if host:  # the column on which this brace ends
-                on_axis = host.points(_station_near(host, end, stations[host]))
-                links.append((end, on_axis))
-    return stations, links
+
+    member: Member
+    part: Member
+    density: float
+    is_loaded: bool
+    stations: list[float] = field(init=False)
+
+    def __post_init__(self) -> None:
+        part = self.part
+        count = np.ceil(part.length / (_STATIONS * part.diameter)) if self.is_loaded else 1
+        self.stations = np.linspace(0.0, 1.0, int(count) + 1).tolist()
+
+    def joint_near(self, point: NDArray) -> NDArray:
+        """Return the joint (3,) at which a point is attached; add a station if none is close."""
+        along = nearest_fraction(self.part, point)
+        nearest = min(self.stations, key=lambda station: abs(station - along))
+        if abs(nearest - along) * self.part.length >= _SAME_JOINT * self.part.diameter:
+            self.stations.append(nearest := along)
+        return self.part.points(nearest)
+
+    def sections(self, low: float, high: float) -> list[BeamSection]:
+        """Return the sections of a beam: at its start, amid each of its elements, and at its end."""
+        part = self.part
+        if part.is_plate:
+            return [rigid_section(0.0)] * 3
+        material = (*(_CONCRETE if part.is_concrete else _STEEL), self.density)
+        sizes = between(part.size, between([low, high], [0.0, 0.25, 0.75, 1.0]))
+        if part.sides:
+            return [box_section(*material, *size, part.wall) for size in sizes]
+        return [tube_section(*material, diameter, part.wall) for diameter, _ in sizes]
 
 
-def _stations(member: Member) -> list[float]:
-    """Return the fractions of its length at which a member is divided in any case."""
-    pieces = member.length / (_STATIONS * member.diameter) if member.upright else 1
-    return np.linspace(0.0, 1.0, int(np.ceil(pieces)) + 1).tolist()
+def _spans(hull: Hull) -> Iterator[_Span]:
+    with_tanks = {tank.member for tank in hull.tanks}
+    for member, steel in zip(hull.members, hull.steel, strict=True):
+        parts = hull.clear_parts(member)
+        density = shell_density(member, parts, steel)
+        is_loaded = member.upright or member.name in with_tanks
+        yield from (_Span(member, part, density, is_loaded) for part in parts)
 
 
-def _ends_on(host: Member, point: NDArray, member: Member) -> bool:
-    """Return whether `point`, an end of a brace `member`, is in or on the upright `host`."""
-    *across, along = host.frame @ (point - host.start)
-    inside = np.hypot(*across) < 0.51 * max(host.diameters) and -1e-6 < along < host.length + 1e-6
-    return bool(inside and host.upright and not member.upright)
+def _nearest(spans: Sequence[_Span], point: NDArray) -> _Span:
+    """Return the span whose axis is nearest to a point (3,)."""
+    feet = [span.part.points(nearest_fraction(span.part, point)) for span in spans]
+    return spans[np.linalg.norm(feet - point, axis=1).round(6).argmin()]
 
 
-def _station_near(host: Member, point: NDArray, stations: list[float]) -> float:
-    """Return the fraction of the length of `host` at which a point joins it.
+def _links(hull: Hull, spans: Sequence[_Span]) -> Iterator[NDArray]:
+    """Yield the ends (2, 3) of the rigid links that join the spans, and add their stations."""
+    ranked = sorted(hull.members, key=hull.rank)
 
-    This is one of the `stations` if any is close. Otherwise a new one is appended to that list.
+    def joint_on(member: Member, point: NDArray) -> NDArray:
+        own = [span for span in spans if span.member.name == member.name]
+        return _nearest(own or spans, point).joint_near(point)
+
+    # An end on the wall of a member with precedence is joined to the axis of that member.
+    joined = set()
+    for span in spans:
+        hosts = [m for m in ranked[: ranked.index(span.member)] if m.name != span.member.name]
+        margin = _CONTACT + span.member.length / 1000  # the accuracy of `clear_parts`
+        for end in (span.part.start, span.part.end):
+            if host := next((m for m in hosts if inside([m], end[None], margin)[0]), None):
+                joined.add((host.name, span.member.name))
+                yield np.array([end, joint_on(host, end)])
+
+    # Other members touch beside their axes, as a deck does that lies on top of the columns.
+    for first, second, centre in _contacts(ranked):
+        if (first.name, second.name) not in joined:
+            joined.add((first.name, second.name))
+            yield np.array([joint_on(second, centre), joint_on(first, centre)])
+
+
+def _contacts(ranked: Sequence[Member]) -> Iterator[tuple[Member, Member, NDArray]]:
+    """Yield the pairs of members that touch, in order of precedence, and the centre (3,) of it.
+
+    A contact that reaches into a member with precedence over both belongs to their joint with it.
     """
-    along = float(host.frame[2] @ (point - host.start)) / host.length
-    nearest = min(stations, key=lambda station: abs(station - along))
-    if abs(nearest - along) * host.length < _SAME_JOINT * host.diameter:
-        return nearest
-    stations.append(along)
-    return along
+    solids = [solid(grown(member, _CONTACT / 2), corners=24) for member in ranked]
+    low, high = np.reshape([body.bounding_box() for body in solids], (-1, 2, 3)).swapaxes(0, 1)
+    are_near = ((low[:, None] < high) & (high[:, None] > low)).all(axis=2)
+    for first, second in combinations(range(len(ranked)), 2):
+        names = ranked[first].name, ranked[second].name
+        if not are_near[first, second] or names[0] == names[1]:
+            continue
+        overlap = solids[first] ^ solids[second]
+        hosts = np.flatnonzero(are_near[first, :first] & are_near[second, :first])
+        hosts = (solids[k] for k in hosts if ranked[k].name not in names)
+        if overlap.volume() > 0 and all((overlap ^ host).is_empty() for host in hosts):
+            moments = volume_moments(overlap)
+            yield ranked[first], ranked[second], moments[3, :3] / moments[3, 3]
 
 
-def _section(member: Member, along: float) -> BeamSection:
-    side_a, side_b = between(member.size, along)
-    if member.sides:
-        return box_section(*_STEEL, side_a, side_b, member.wall)
-    return tube_section(*_STEEL, side_a, member.wall)
+@dataclass
+class _Assembly:
+    """The beams so far, and the indices of their joints by position."""
 
+    joints: dict[tuple[float, ...], int] = field(default_factory=dict)
+    beams: list[Beam] = field(default_factory=list)
 
-def _plates_and_ballast(hull: Hull, ballast: float) -> Iterator[AttachedMass]:
-    """Yield the masses that the beams lack: the members' end plates, and the ballast.
+    def index(self, point: NDArray) -> int:
+        """Return the index of the joint at a point, which is added unless one lies within 1 mm."""
+        known = np.reshape(list(self.joints), (-1, 3))
+        same = np.flatnonzero(np.linalg.norm(known - point, axis=1) < 1e-3)
+        if len(same):
+            return int(same[0])
+        return self.joints.setdefault(tuple(point.round(6) + 0.0), len(self.joints))
 
-    The `ballast` [kg] fills the tanks from the keel up to a common level.
-    """
-    level, _ = hull.ballast(max(ballast, 0.0))
-    for member in hull.members:
-        inside = member.resized(member.size - 2 * member.wall)
-        # The area moments (2, 4, 4) of both end sections give the mass moments of their plates.
-        ends = Solids([inside]).sections(np.array([[0.0, 1.0]]))[0]
-        plates = STEEL_DENSITY * member.wall * np.reshape(member.plated, (2, 1, 1)) * ends
-        bodies = bodies_of(plates)
-        if member.ballast and member.upright:
-            filling = Filling(tanks=(inside,), level=level, density=None)
-            bodies += ballast_slices([filling], hull.ballast_density)
-        elif member.ballast:  # a pontoon fills across its axis: it is full, at a lower density
-            height = member.size[0, 1]  # side B, which is vertical
-            filled_share = np.clip((level - member.start[2]) / height + 0.5, 0.0, 1.0)
-            filling = Filling(tanks=(inside,), level=np.inf, density=None)
-            bodies += ballast_slices([filling], filled_share * hull.ballast_density)
-        yield from (AttachedMass(body.centre, body) for body in bodies)
-
-
-def _in_potential_flow(hull: Hull) -> Members:
-    """Return the members with joints, in which the ends of two columns cover each other."""
-    segments = tuple(StripMember.of(member, potential=True) for member in hull.members)
-    return Members(segments, tuple(Joint(ends=ends) for ends in meeting_ends(segments).values()))
+    def add(self, ends: NDArray, sections: list[BeamSection], part: Member | None = None) -> None:
+        """Add a beam of a member, or a link, between two points (2, 3) unless it has no length."""
+        first, last = map(self.index, ends)
+        is_repeated = not part and any({first, last} == set(beam.joints) for beam in self.beams)
+        if first == last or is_repeated:
+            return
+        points = np.array(list(self.joints))
+        start, *elements, end = sections
+        self.beams.append(
+            Beam(
+                name=str(len(self.beams) + 1),
+                joints=(first, last),
+                axes=beam_axes(points[last] - points[first]) if part is None else part.frame,
+                sections=tuple(elements),
+                ends=(start, end),
+                member="" if part is None else part.name,
+            )
+        )

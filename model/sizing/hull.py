@@ -42,6 +42,7 @@ _BRACE = 0.3  # of the widest member at the surface; a thinner one is no column
 _SLIM_COLUMN, _RIM_POINTS = 10.0, 8  # m of radius; a wider column has air-gap points on its rim
 _JOINT = 0.05  # m; members with a smaller gap are attached to each other
 _POST = 0.6  # of the width of a column; a narrower member on top of it is no part of the column
+_PLATE = 0.1  # of its diameter; a shorter member is a plate
 _DENSEST_CONCRETE = 4000.0  # kg/m³; denser walls are of steel
 
 
@@ -91,6 +92,16 @@ class Member(MemberShape):
             width = float(self.size.mean(axis=0) * self.side_drag @ np.square([along_b, along_a]))
         end = self.axial_drag / 2 * np.pi / 4 * self.diameter**2
         return float(width * self.length * across + end * abs(axial) ** 3)
+
+    @property
+    def is_concrete(self) -> bool:
+        """Whether its walls are of concrete, and not of steel."""
+        return self.density < _DENSEST_CONCRETE
+
+    @property
+    def is_plate(self) -> bool:
+        """Whether it is too short to be a beam."""
+        return self.length < _PLATE * self.diameter
 
     @property
     def interior(self) -> Member | None:
@@ -167,6 +178,14 @@ class Hull:
     def exposed_members(self) -> tuple[Member, ...]:
         """The members as far as water can flow around them."""
         return self.members
+
+    def rank(self, member: Member) -> tuple[bool, float]:
+        """Return a key that sorts the members by precedence: upright ones first, then wide ones."""
+        return not member.upright, -round(member.diameter, 3)
+
+    def clear_parts(self, member: Member) -> tuple[Member, ...]:
+        """Return the parts of a member whose axis lies outside the members with precedence."""
+        return (member,)
 
     @cached_property
     def wetted(self) -> tuple[Member, ...]:
@@ -312,9 +331,14 @@ class Hull:
         return structure_moments(self.members)
 
     @property
+    def further_masses(self) -> NDArray:
+        """Mass moments (bodies, 4, 4) of whatever is neither `steel` nor ballast."""
+        return np.zeros((0, 4, 4))
+
+    @property
     def lightship(self) -> NDArray:
         """Mass moments (4, 4) of the hull without ballast."""
-        return self.steel.sum(axis=0)
+        return self.steel.sum(axis=0) + self.further_masses.sum(axis=0)
 
     @property
     def steel_mass(self) -> float:
@@ -384,6 +408,22 @@ class Hull:
         except ValueError:  # the user has changed the mass beyond what the tanks hold
             return Ballast(moments=np.zeros((4, 4)), tanks=())
         return ballast
+
+    def ballast_moments(self, platform: RigidBody) -> list[NDArray]:
+        """Return the mass moments (4, 4) of the ballast of a platform in each compartment.
+
+        Raises
+        ------
+        ValueError
+            If the tanks are too small.
+        """
+        _, ballast, _ = self.ballasted(platform.mass, platform.mass * platform.centre[:2])
+        spaces = [compartment for tank in self.tanks for compartment in tank.compartments]
+        masses = [tank.mass for tank in ballast.compartments]
+        if not masses:  # solid ballast has one level
+            level = ballast.tanks[0].level
+            masses = [np.interp(level, space.height, space.moments[:, 3, 3]) for space in spaces]
+        return [space.moments_of(mass) for space, mass in zip(spaces, masses, strict=True)]
 
     def reballasted(self, platform: RigidBody, load: float, moment: NDArray) -> RigidBody:
         """Return a platform with the ballast that keeps its draft and trim under a further load.

@@ -49,12 +49,12 @@ class JoinedHull(Hull):
     ----------
     layouts : tuple of MemberLayout
         In the order of their precedence. The `members` are their segments.
-    outfit : (4, 4) array
+    outfit : (masses, 4, 4) array
         Mass moments ∫ p pᵀ dm of further masses, such as a transition piece.
     """
 
     layouts: tuple[MemberLayout, ...]
-    outfit: NDArray = field(default_factory=lambda: np.zeros((4, 4)))
+    outfit: NDArray = field(default_factory=lambda: np.zeros((0, 4, 4)))
 
     @classmethod
     def of(cls, layouts: Sequence[MemberLayout], **values: NDArray | None) -> Self:
@@ -70,6 +70,14 @@ class JoinedHull(Hull):
         low, high = self._bounds
         is_near = ((low < high[is_own].max(axis=0)) & (high > low[is_own].min(axis=0))).all(axis=1)
         return [self.members[k] for k in np.flatnonzero(is_near[: is_own.argmax()])]
+
+    def rank(self, member: Member) -> tuple[bool, float]:
+        """Return a key that sorts the segments by precedence."""
+        return not member.upright, self.members.index(member)
+
+    def clear_parts(self, member: Member) -> tuple[Member, ...]:
+        """Return the parts of a segment whose axis lies outside the members with precedence."""
+        return tuple(_outside(member, self._preceding(member.name)))
 
     @cached_property
     def _bounds(self) -> tuple[NDArray, NDArray]:
@@ -240,9 +248,9 @@ class JoinedHull(Hull):
         return np.array(moments)
 
     @property
-    def lightship(self) -> NDArray:
-        """Mass moments (4, 4) of the hull without ballast."""
-        return self.steel.sum(axis=0) + self.outfit
+    def further_masses(self) -> NDArray:
+        """Mass moments (bodies, 4, 4) of whatever is neither `steel` nor ballast."""
+        return self.outfit
 
     @cached_property
     def tanks(self) -> tuple[TankSpace, ...]:

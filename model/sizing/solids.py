@@ -92,6 +92,11 @@ def inside(members: Iterable[MemberShape], points: NDArray, margin: float = 0.0)
     return result
 
 
+def nearest_fraction(member: MemberShape, point: NDArray) -> float:
+    """Return the fraction of a member's length at which its axis is nearest to a point (3,)."""
+    return float(np.clip(member.frame[2] @ (point - member.start) / member.length, 0.0, 1.0))
+
+
 def exposed_fraction(member: MemberShape, end: int, others: Sequence[MemberShape]) -> float:
     """Return the fraction of the face at the start (0) or end (1) of a member that others leave."""
     grid = (np.arange(40) + 0.5) / 40 - 0.5

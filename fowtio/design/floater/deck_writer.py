@@ -24,6 +24,7 @@ from fowtio.design.floater.model import drag_cylinders
 from fowtio.design.floater.turbine import Turbine
 from fowtio.design.floater.turbine_files import TOWER_FILE, copy_turbine
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, SERVO, TOWER
+from fowtio.formats.deck.subdyn_writer import subdyn_text
 from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_member_drift
@@ -37,8 +38,10 @@ from fowtio.study.building.source import Source
 from fowtio.study.line_strength import line_specification
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
+from model.dynamics.rigid_body import RigidBody
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
+from model.hull.elastic import AttachedMass
 from model.loads.line_components import COMPONENTS
 from model.mooring.system import MooringSystem
 from model.sizing.hull import Hull, Member, morison_members
@@ -207,10 +210,11 @@ def write_deck(model: Model, hull: Hull, turbine: Turbine, path: Path, title: st
     def edit(name: str, change: Callable[[str], str]) -> None:
         write_file(folder / name, change(read_text(folder / name)))
 
+    platform, frame_values = _write_frame(model, folder, title)
     edit(TOWER_FILE, partial(_tower, model.tower))
     edit(
         "ElastoDyn.dat",
-        lambda text: _titled(_elastodyn(model, turbine, text), f"{title}, in operation"),
+        lambda text: _titled(_elastodyn(model, platform, turbine, text), f"{title}, in operation"),
     )
     edit("AeroDyn.dat", partial(_aerodyn, model))
     # The dampers of the old platform stay behind.
@@ -222,6 +226,7 @@ def write_deck(model: Model, hull: Hull, turbine: Turbine, path: Path, title: st
         "WtrDens": f"{model.density:g}",
         "Gravity": f"{model.gravity:g}",
         **_write_moorings(model.mooring, folder),
+        **frame_values,
     }
     main = set_values(main, _FLOATING | values)
     write_file(path, _titled(main, f"{title}, with its controller, JONSWAP sea"))
@@ -252,6 +257,22 @@ def _seastate(hull: Hull, depth: float) -> str:
         "NZ": f"{np.sqrt(grid_depth / grid.number('Z_Depth')) * grid.number('NZ'):.0f}",
     }
     return set_values(text, values)
+
+
+def _write_frame(model: Model, folder: Path, title: str) -> tuple[RigidBody, dict[str, str]]:
+    """Write any elastic hull for SubDyn; return ElastoDyn's platform and the primary's values."""
+    if model.hull is None:
+        return model.platform, {}
+    # ElastoDyn cannot turn a platform without inertia, so it gets half of that of one joint.
+    masses = list(model.hull.masses)
+    largest = int(np.argmax([np.linalg.eigvalsh(body.inertia)[0] for _, body in masses]))
+    anchor, body = masses[largest]
+    inertia = np.linalg.eigvalsh(body.inertia)[0] / 2 * np.eye(3)
+    masses[largest] = AttachedMass(anchor, replace(body, inertia=body.inertia - inertia))
+    hull = replace(model.hull, masses=tuple(masses))
+    write_file(folder / "SubDyn.dat", subdyn_text(hull, f"{title}: the hull with its ballast"))
+    platform = RigidBody(mass=0.0, centre=model.structure.tower_base, inertia=inertia)
+    return platform, {"CompSub": "1", "SubFile": '"SubDyn.dat"'}
 
 
 def _write_moorings(mooring: MooringSystem, folder: Path) -> dict[str, str]:
@@ -319,9 +340,9 @@ def _aerodyn(model: Model, text: str) -> str:
     return set_table(text, "NumTwrNds", new_rows)
 
 
-def _elastodyn(model: Model, turbine: Turbine, text: str) -> str:
-    """Return ElastoDyn's `text` with the model's platform and tower, at the rated rotor speed."""
-    body, tower = model.platform, model.tower
+def _elastodyn(model: Model, body: RigidBody, turbine: Turbine, text: str) -> str:
+    """Return ElastoDyn's `text` with a platform and the model's tower, at the rated rotor speed."""
+    tower = model.tower
     numbers = {
         "PtfmMass": body.mass,
         **dict(zip(("PtfmCMxt", "PtfmCMyt", "PtfmCMzt"), body.centre, strict=True)),

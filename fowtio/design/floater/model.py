@@ -10,13 +10,17 @@ from fowtio.analysis.model import Model
 from fowtio.design.floater.turbine import Turbine
 from fowtio.study.building.model import has_surface_drag, model_with, with_line_dynamics
 from fowtio.study.study_file import Options
+from model.hull.elastic import DEFAULT_MODES, ElasticHull
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.strip.drag import drag_members, surface_drag
 from model.hydro.strip.inertia import drift_members
 from model.sizing.floater import MooredHull
+from model.sizing.frame import hull_with_frame
 from model.sizing.hull import Hull, Member, morison_members
+from model.sizing.joined_hull import JoinedHull
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
+from model.turbine.structure.turbine import TurbineStructure
 
 HULL_OPTIONS = Options(low_frequency_excitation="hydrostatic")
 """The options of a designed floater, unless its study sets others."""
@@ -52,10 +56,12 @@ def model_of(
     surface = None
     if has_surface_drag(options):
         surface = surface_drag(members, hydro.density, hydro.gravity, hydro.depth)
+    structure = replace(turbine.structure, platform=floater.body, gravity=hydro.gravity)
     return model_with(
-        replace(turbine.structure, platform=floater.body, gravity=hydro.gravity),
+        structure,
         options,
         hydro=hydro,
+        hull=_elastic_hull(floater.hull, structure, options.hull_modes),
         drag=drag_members(members, hydro.density),
         surface_drag=surface,
         drift_members=drift_members(members, hydro) if options.wave_drift == "members" else None,
@@ -67,6 +73,15 @@ def model_of(
         turbines=(turbine.method,),
         dofs=turbine.dofs,
     )
+
+
+def _elastic_hull(hull: Hull, structure: TurbineStructure, modes: int | None) -> ElasticHull | None:
+    """Return the frame with the `modes` of HullModes. By default only a hull of members has one."""
+    if modes is None and isinstance(hull, JoinedHull):
+        modes = DEFAULT_MODES
+    if not modes:
+        return None
+    return replace(hull_with_frame(hull, structure.platform, structure.tower_base), modes=modes)
 
 
 def drag_cylinders(hull: Hull) -> list[Member]:

@@ -15,7 +15,9 @@ from fowtio.openfast.version5 import is_version_5, turbine_in_version_5
 from fowtio.resources import case_folder
 
 _MODULES = {"EDFile": "ElastoDyn.dat", "AeroFile": "AeroDyn.dat", "ServoFile": "ServoDyn.dat"}
-_FLOATER_FILES = ("HydroDyn.dat", "SeaState.dat", "InflowWind.dat", "MAP.dat", "MoorDyn.dat")
+_FLOATER_FILES = tuple(
+    f"{name}.dat" for name in ("HydroDyn", "SubDyn", "SeaState", "InflowWind", "MAP", "MoorDyn")
+)
 TOWER_FILE = "ElastoDyn_Tower.dat"
 
 

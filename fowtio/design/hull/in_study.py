@@ -36,8 +36,7 @@ class HullUnderTurbine(StudyHull):
     def elastic(self) -> ElasticHull:
         """Return the frame of the members, with the mass of the structure's platform."""
         assert self.hull is not None
-        structure = self._structure
-        return hull_with_frame(self.hull, structure.platform.mass, structure.tower.base_height)
+        return hull_with_frame(self.hull, self._structure.platform, self._structure.tower_base)
 
     def panels(self) -> np.ndarray:
         """Return the panels (panels, 4, 3) [m] of the mesh or the hull that the file gives."""

@@ -189,7 +189,7 @@ class MembersReader:
             for number, table in enumerate(shape["members"], start=1)
             for layout in self._layouts(table, number, tables["platform"])
         ]
-        outfit = sum((self._mass_moments(table) for table in shape["masses"]), np.zeros((4, 4)))
+        outfit = np.reshape([m for mass in shape["masses"] for m in self._moments(mass)], (-1, 4, 4))
         tower_joint = tables["tower"]["joint"]
         tower = None if tower_joint is None else self._place(tower_joint, "[tower]", "joint")
         fairleads, anchors = (
@@ -255,14 +255,14 @@ class MembersReader:
         angles = enumerate(even_angles(values["copies"]).tolist(), start=1)
         return [layout.turned(angle, f"{layout.name} {k}") for k, angle in angles]
 
-    def _mass_moments(self, table: dict) -> np.ndarray:
-        """Return the moments (4, 4) of a point mass and its copies."""
+    def _moments(self, table: dict) -> list[np.ndarray]:
+        """Return the moments (4, 4) of a point mass and of each of its copies."""
         values = self._values("mass", table, "[[masses]]", line_of(r"\[*masses\b", self.text))
         point = values and self._place(values["joint"], "[[masses]]", "joint")
         if values is None or point is None:
-            return np.zeros((4, 4))
+            return []
         points = np.insert(_copied(np.array([point]), values["copies"]), 3, 1.0, axis=1)
-        return values["mass"] * points.T @ points
+        return [values["mass"] * np.outer(point, point) for point in points]
 
     def _ends(self, mooring: dict, key: str) -> np.ndarray | None:
         """Return the "fairleads" or "anchors" (lines, 3), repeated around the z axis."""

@@ -259,17 +259,17 @@ class _WindioReader:
         return self._joint_position(names[0]).round(6)
 
     def _outfit(self, tower_base: np.ndarray) -> np.ndarray:
-        """Return the mass moments (4, 4) of the transition piece and the rigid bodies."""
+        """Return the mass moments (masses, 4, 4) of the transition piece and the rigid bodies."""
         point = np.append(tower_base, 1.0)
-        moments = float(self.platform.get("transition_piece_mass", 0.0)) * np.outer(point, point)
+        moments = [float(self.platform.get("transition_piece_mass", 0.0)) * np.outer(point, point)]
         for body in self.platform.get("rigid_bodies") or ():
             self._ignore("rigid bodies", body)
             offset = np.array(body.get("cm_offset", 0.0), dtype=float)
             point = np.append(self._joint_position(body["joint1"]) + offset, 1.0)
             inertia = np.array(body.get("moments_of_inertia", np.zeros(3)), dtype=float)
-            moments += float(body["mass"]) * np.outer(point, point)
-            moments[:3, :3] += np.diag(inertia.sum() / 2 - inertia)
-        return moments
+            spread = np.diag([*(inertia.sum() / 2 - inertia), 0.0])
+            moments.append(float(body["mass"]) * np.outer(point, point) + spread)
+        return np.array(moments)
 
     def _walls(
         self, structure: dict, *others: dict

@@ -253,8 +253,9 @@ def _members(
         if kind != _CABLE:
             sections = [replace(s, rigidity=s.rigidity * rigidity_factors) for s in sections]
         at_start, *at_middles, at_end = sections
-        beam = Beam(str(labels[k]), (start, end), axes.T, tuple(at_middles), (at_start, at_end))
-        yield kind, beam
+        _, _, remark = deck.lines[line - 1].partition("!")
+        ends = at_start, at_end
+        yield kind, Beam(str(labels[k]), (start, end), axes.T, (*at_middles,), ends, remark.strip())
 
 
 def _member_table(deck: InputFile) -> tuple[InputTable, list[str]]:

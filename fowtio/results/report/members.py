@@ -17,7 +17,7 @@ from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, table_of, transposed
 from model.dynamics.dofs import reindex
 from model.hull.frame import BeamFrame
-from model.hull.stress import POINTS, TubeEnd, tube_ends
+from model.hull.stress import POINTS, BeamEnd, stressed_ends
 
 _VIEW = np.array([[0.966, 0.259, 0.0], [-0.109, 0.408, 0.906]])  # from -y: 15° aside, 25° above
 _CLASSES = {  # upper limit of the utilisation: colour
@@ -33,7 +33,7 @@ _AMPLITUDE = 0.07  # of a drawn mode, over the size of the hull
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class MemberCheck:
-    """The worst point at one end of a tubular member.
+    """The worst point at one end of a member.
 
     Attributes
     ----------
@@ -49,7 +49,7 @@ class MemberCheck:
         Fatigue life over the design fatigue factor [years]; None without a lifetime.
     """
 
-    end: TubeEnd
+    end: BeamEnd
     position: np.ndarray
     stress: float
     case: LoadCase
@@ -60,7 +60,7 @@ class MemberCheck:
 def strength_checks(
     frame: BeamFrame, stress: np.ndarray, cases: Sequence[LoadCase], strength: float
 ) -> list[MemberCheck]:
-    """Compare the extreme stresses (load cases, points) with a strength [Pa], at each tube end.
+    """Compare the extreme stresses (load cases, points) with a strength [Pa], at each end.
 
     Each end has `POINTS` consecutive points around its circumference. `end.end` is 0 at the first
     joint of a beam, and 1 at the second.
@@ -75,7 +75,7 @@ def strength_checks(
             case=cases[values.argmax()],
             utilisation=float(values.max()) / strength,
         )
-        for end, values in zip(tube_ends(frame), by_end, strict=True)
+        for end, values in zip(stressed_ends(frame), by_end, strict=True)
     ]
 
 
@@ -83,9 +83,9 @@ def member_table(checks: Sequence[MemberCheck], note: str) -> Table:
     """Return the ends of the members, the most utilised first."""
     rows = [
         {
-            "Member and joint": check.end.name,
+            "Member and joint": check.end.label,
             "At x, y, z [m]": ", ".join(f"{x + 0:.1f}" for x in check.position.round(1)),
-            "Diameter [m:.2f]": check.end.section.diameter,
+            "Diameter or sides [m]": " × ".join(f"{x:.2f}" for x in check.end.section.size),
             "Wall [mm:.1f]": 1e3 * check.end.section.wall,
             "Stress [MPa:.1f]": check.stress / 1e6,
             "Load case of the stress": check.case.name,
@@ -94,11 +94,11 @@ def member_table(checks: Sequence[MemberCheck], note: str) -> Table:
         }
         for check in sorted(checks, key=lambda check: -check.utilisation)
     ]
-    return table_of("members", "Tubular members", transposed(rows), note)
+    return table_of("members", "Members", transposed(rows), note)
 
 
 def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption: str) -> Drawing:
-    """Draw each half of a tube in the colour of the utilisation at its end."""
+    """Draw each half of a beam in the colour of the utilisation at its end."""
     curves = [_lines(frame.joints[[beam.joints for beam in frame.beams]], colour=chart.PALE)]
     low = 0.0
     for high, colour in _CLASSES.items():
@@ -113,14 +113,14 @@ def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption
 
     worst = max(checks, key=lambda check: check.utilisation)
     x, y = _VIEW @ worst.position
-    label = f"Largest: {worst.utilisation:.3g} at {worst.end.name}"
+    label = f"Largest: {worst.utilisation:.3g} at {worst.end.label}"
     mark = Curve(x=x[None], y=y[None], label=label, colour=chart.INK, marker="circle", width=9.0)
     panel = _panel("Utilisation", frame, [*curves, mark], chart.FULL * 0.7)
     return Drawing(
         name="member_utilisation",
         group="members",
-        title="Utilisation of the tubular members",
-        caption=f"{caption} The view is oblique, from −y. Rigid links and other sections are grey.",
+        title="Utilisation of the members",
+        caption=f"{caption} The view is oblique, from −y. Rigid links, concrete and other sections than tubes and boxes are grey.",
         figure=Chart(panels=[panel]),
     )
 
@@ -136,7 +136,7 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
     elastic = slice(6, None)  # the hull's modes follow its six rigid-body motions
     displacement = body.displacement(points.reshape(-1, 3))[..., elastic]
     size = _AMPLITUDE * np.ptp(points, axis=(0, 1)).max()
-    diameter = np.array([section.diameter for section in mesh.sections])
+    diameter = np.array([max(section.size, default=0.0) for section in mesh.sections])
 
     panels = []
     for k, name in enumerate(modes.names):

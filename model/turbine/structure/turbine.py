@@ -156,6 +156,11 @@ class TurbineStructure:
         return Frame((*self.reference_point[:2].tolist(), 0.0), heading)
 
     @property
+    def tower_base(self) -> NDArray:
+        """Position (3,) of the tower base [m]."""
+        return np.append(self.reference_point[:2], self.tower.base_height)
+
+    @property
     def hub_height(self) -> float:
         """Height of the hub above still water [m]."""
         return self.tower.top_height + float(self.rotor.apex[2])
