@@ -50,6 +50,7 @@ from fowtio.formats.openfast.native import (
 )
 from fowtio.openfast.controller import ControllerChoice, choose_controller, deck_library
 from fowtio.openfast.deck_values import deck_values
+from fowtio.openfast.elastic_hull import make_elastic
 from fowtio.openfast.input_files import (
     MAIN,
     MINIMUM_PERIOD,
@@ -372,6 +373,7 @@ def _write_run(
         pitch = held_pitch(operating_points.model, deck, run.case, point)
         hydrodyn = _member_drift(operating_points, source, run.case, run_folder)
         write_input(run, deck, point, pitch, run_folder, controller, hydrodyn)
+        make_elastic(run_folder / MAIN, operating_points.model)
         write_file(run_folder / "description.txt", description)
     libraries = _libraries(run_folder, controller, has_record or plan.allow_deck_libraries)
     return replace(run, deck=deck.path, libraries=libraries)

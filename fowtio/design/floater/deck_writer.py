@@ -118,6 +118,7 @@ def write_study(
         "deck": deck,
         "low_frequency_excitation": model.options.low_frequency_excitation,
         **({"wave_drift": "members"} if model.drift_members else {}),
+        **({"hull_modes": model.hull.modes} if model.hull else {}),
         "line_strength": _strength_rows(model, sections),
         "air_gap_points": tuple(map(tuple, hull.deck_points)),
         **values,

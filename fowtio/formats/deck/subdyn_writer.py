@@ -20,11 +20,11 @@ _TEXT = """\
          False   Echo           - copy the input to a file
      "DEFAULT"   SDdeltaT       - time step (s)
              3   IntMethod      - integrator of loose coupling: 3 = ABM4
-          True   SttcSolve      - static correction for the omitted modes
+         False   SttcSolve      - static correction for the omitted modes
 ---------------------- ELEMENTS ------------------------------------------------
              3   FEMMod         - 3 = Timoshenko beams
 {divisions:14d}   NDiv           - elements of a member
-{modes:14d}   Nmodes         - number of modes; 0 makes the hull rigid
+             0   Nmodes         - rigid, because HydroDyn's body loads one node; see HullModes
 {damping:>14}   JDampings      - damping ratios of the modes (%)
              0   GuyanDampMod   - no damping of the rigid motions
           0, 0   RayleighDamp   - not used
@@ -56,7 +56,10 @@ END
 
 
 def subdyn_text(hull: ElasticHull, title: str) -> str:
-    """Return SubDyn's file for a hull without cables and hinges, whose masses lie at its joints."""
+    """Return SubDyn's file for a hull without cables and hinges, whose masses lie at its joints.
+
+    It has no modes. `fowtio.openfast.elastic_hull` adds them when it distributes the water's loads.
+    """
     frame = hull.frame
     properties: dict[str, list[str]] = {kind: [] for kind in _KINDS.values()}
     members = [_member_row(beam, frame.joints, properties) for beam in frame.beams]
@@ -95,7 +98,6 @@ def subdyn_text(hull: ElasticHull, title: str) -> str:
     return _TEXT.format(
         title=title,
         divisions=_DIVISIONS,
-        modes=hull.modes,
         damping=_numbers(100 * np.array(frame.damping)),
         zeros="\n".join(["0 0 0 0 0 0"] * 6),
         tables="\n".join(tables),

@@ -207,6 +207,19 @@ def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None
     write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)
 
 
+def write_zero_second_order(path: Path, like: Path) -> None:
+    """Write a .12d file without forces, for the range of periods and the headings of another."""
+    periods, _, headings = np.loadtxt(like, usecols=range(3), unpack=True)
+    ends = periods.max(), periods.min()
+    rows = [
+        f"{first:12.5E}{second:12.5E}{heading:9.3f}{heading:9.3f}  1  0 0 0 0"
+        for heading in np.unique(headings)
+        for first in ends
+        for second in ends
+    ]
+    write_file(path, "\n".join(rows) + "\n")
+
+
 def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:
     """Return QTFs (heading pairs, periods, periods, modes) with NaN filled in by symmetry.
 
