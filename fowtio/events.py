@@ -27,6 +27,7 @@ from fowtio.platform_motion import PlatformMotion as PlatformMotion
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
 from model.environment.wind import GUST_DURATION, gust_magnitude, operating_gust
+from model.mooring.connections import after_failure, end_points
 from model.mooring.system import mooring_forces
 from model.turbine.structure.kinematics import BLADE_CHANNELS, ROOT_CHANNELS
 
@@ -38,6 +39,7 @@ NOT_FEATHERED = {*BLADE_CHANNELS} - {*ROOT_CHANNELS}
 _AFTERMATH = 200.0  # s after the last change of an input; it includes the first swing in surge
 _DECAY_PERIODS = 8
 _DRIFT = 600.0  # s at full scale after a line failure; the overshoot takes one to three minutes
+_HOLDING_ANCHORS, _LONG_DRIFT = 4, 1800.0  # with fewer anchors left, it can drift far beyond them
 _LONGEST_DECAY = 3600.0  # s; an unmoored floater has no period of surge
 
 
@@ -244,6 +246,11 @@ def require_possible(event: Event, point: OperatingPoint) -> None:
             raise ModelError("no line can fail, because the model has no mooring lines")
         if event.line > (count := len(mooring.line_names)):
             raise ModelError(f"line {event.line} cannot fail; the moorings have lines 1 to {count}")
+        if not (_is_free("surge", point) or _is_free("sway", point)):
+            raise ModelError(
+                "the floater cannot drift after a line failure, because surge and sway are locked;"
+                " add them to the DOFs of the study"
+            )
     elif point.controlled is None and not isinstance(event, PlatformMotion):
         raise ModelError(
             "this event needs a turbine with its controller; name one in ServoDyn's file or as the"
@@ -269,7 +276,8 @@ def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingP
     if isinstance(event, Shutdown):
         return _AFTERMATH + event.delay
     if isinstance(event, LineFailure):
-        return event.time + _DRIFT * model.time_scale
+        is_held = _anchors_left(point, event) >= _HOLDING_ANCHORS
+        return event.time + (_DRIFT if is_held else _LONG_DRIFT) * model.time_scale
     if isinstance(event, PlatformMotion):
         return event.duration
     if isinstance(event, Release):
@@ -280,6 +288,13 @@ def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingP
     _time, *wind_columns = wind
     has_changed = np.diff(wind_columns).any(axis=0)
     return _AFTERMATH + float(np.floor(wind.time[1:][has_changed].max(initial=0.0)))
+
+
+def _anchors_left(point: OperatingPoint, event: LineFailure) -> int:
+    mooring = point.system.mooring
+    assert mooring is not None
+    lines = after_failure(mooring, np.arange(len(mooring.line_names)), event.line - 1)
+    return len(np.intersect1d(end_points(mooring, lines), mooring.points["fixed"]))
 
 
 def _natural_period(point: OperatingPoint, dof: str) -> float:

@@ -14,6 +14,7 @@ from fowtio.formats.series.channels import WIND
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.series.record import PLATFORM, Record, RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.progress import log
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.reuse import cached_property
 from model.timeseries.derivatives import with_derivatives
@@ -36,7 +37,10 @@ class Oscillation:
         if self.dof not in PLATFORM_DOFS:
             raise ModelError(f"{self.dof!r} is no motion; expected {', '.join(PLATFORM_DOFS)}")
         if not (0 < self.period < np.inf and np.isfinite([self.amplitude, self.phase]).all()):
-            raise ModelError(f"{self} needs a positive period, and a finite amplitude and phase")
+            raise ModelError(
+                f"the {self.dof} motion has a period of {self.period:g} s; expected a positive"
+                " period, and a finite amplitude and phase"
+            )
         if dof_unit(self.dof) == "rad" and abs(self.amplitude) > LARGEST_ANGLE:
             raise ModelError(
                 f"the amplitude of {self.dof} is {self.amplitude:.3g} rad"
@@ -103,6 +107,13 @@ class PlatformMotion:
             expected = f"at least one of the channels {', '.join(PLATFORM)}"
             found = ", ".join(self.series.names[:8])
             raise FormatError(self.series.source, expected=expected, found=found)
+        if len(self.series.names) <= len(PLATFORM):  # a table of motions alone
+            used = {origin.name for origin in record.origins.values()}
+            if unused := [name for name in self.series.names if name not in used]:
+                log.warning(
+                    f"The motion omits {', '.join(unused)} of {self.series.source}, because the"
+                    f" known names are {', '.join(PLATFORM)}."
+                )
         return record
 
     @property

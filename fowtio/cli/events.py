@@ -22,7 +22,8 @@ SHUTDOWN = Annotated[
     float | None, option("event: loss of torque, and pitch to feather at this rate [deg/s]")
 ]
 FAIL_LINE = Annotated[
-    str | None, option("event: failure of the mooring line of this number, as 2, or 2@50 at 50 s")
+    list[str] | None,
+    option("event: failure of the mooring line of this number, as 2, or 2@50 at 50 s"),
 ]
 MOTION = Annotated[
     list[str] | None,
@@ -36,7 +37,7 @@ def named_event(
     wind_step: float | None,
     shutdown: float | None,
     uniform_wind: Path | None,
-    fail_line: str | None,
+    fail_line: list[str] | None,
     motion: list[str] | None = None,
 ) -> Event | None:
     """Return the event of the options, if there is one."""
@@ -59,8 +60,8 @@ def named_event(
         requested.append(events.Shutdown(radians(shutdown)))
     if uniform_wind is not None:
         requested.append(events.UniformWind(uniform_wind))
-    if fail_line is not None:
-        requested.append(events.LineFailure(*_line_and_time(fail_line)))
+    if fail_line:
+        requested.append(events.LineFailure(*_line_and_time(",".join(fail_line))))
     if motion:
         requested.append(named_motion(motion))
     if len(requested) > 1:
@@ -87,8 +88,9 @@ def _oscillation(text: str) -> Oscillation:
     parts = values.split("@")
     if dof not in PLATFORM_DOFS or len(parts) not in (2, 3) or not all(map(is_number, parts)):
         raise typer.BadParameter(
-            f"found {text!r}; expected one file, or one of {', '.join(PLATFORM_DOFS)} with"
-            " amplitude and period, as pitch=2@20, and any phase in degrees, as pitch=2@20@90",
+            f"found {text!r}; expected a single file, or only sinusoids: one of"
+            f" {', '.join(PLATFORM_DOFS)} with amplitude and period, as pitch=2@20, and any phase"
+            " in degrees, as pitch=2@20@90",
             param_hint="--motion",
         )
     amplitude, period, *phase = map(number, parts)
@@ -103,7 +105,8 @@ def _line_and_time(text: str) -> tuple[int, float]:
     line, has_time, time = text.replace(" ", "").partition("@")
     if not line.isdecimal() or (has_time and not is_number(time)):
         raise typer.BadParameter(
-            f"found {text!r}; expected the number of one line and any time in s, as 2 or 2@50",
+            f"found {text!r}; expected the number of one line and any time in s, as 2 or 2@50."
+            " For several failures, export an FMU with --inputs line_failure",
             param_hint="--fail-line",
         )
     return int(line), number(time) if has_time else 0.0

@@ -218,7 +218,8 @@ def simulate(
     refuse_options(
         context,
         study_options,
-        "it needs a study; an FMU takes --inputs, or --start Initial.Heave=3",
+        "it needs a study; an FMU takes --start Initial.Heave=3, or a table of --inputs such as"
+        " Wind.Speed or Mooring.Failed[1]",
     )
     log.info("simulating")
     simulation = simulate_fmu(

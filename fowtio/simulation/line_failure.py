@@ -16,6 +16,7 @@ from model.mooring.network import MooringSystem
 from model.mooring.system import tension_names
 
 _MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmYaw")
+_END = 0.02  # of the time after the failure; it holds a wave
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -28,6 +29,8 @@ class FailurePeaks:
         The numbers of the failed line and of those that are lost with it.
     offset : float
         Horizontal distance of the platform from its undisplaced position.
+    is_drifting : bool
+        Whether the peak offset lies at the end of the time series.
     tension_channel : str
         The channel of the largest tension of a remaining line; empty if none remains.
     """
@@ -36,6 +39,7 @@ class FailurePeaks:
     time_of_failure: float
     offset: float
     time_of_offset: float
+    is_drifting: bool = False
     tension: float = 0.0
     time_of_tension: float = 0.0
     line_of_tension: int = 0
@@ -60,9 +64,11 @@ class FailurePeaks:
                 f"The peak tension of the remaining lines is {self.tension / 1e3:.5g} kN, in line"
                 f" {self.line_of_tension} at {self.time_of_tension:.1f} s."
             )
+        drift = "The offset still grows at the end, so both peaks may come later. Simulate longer."
         return [
             f"{lost} lost at {self.time_of_failure:g} s. The peak offset is then"
-            f" {self.offset:.4g} m, at {self.time_of_offset:.1f} s. {tension}"
+            f" {self.offset:.4g} m, at {self.time_of_offset:.1f} s. {tension}",
+            *([drift] if self.is_drifting else []),
         ]
 
 
@@ -96,5 +102,6 @@ def failure_peaks(event: LineFailure, mooring: MooringSystem, series: TimeSeries
         time_of_failure=event.time,
         offset=float(offset.max()),
         time_of_offset=float(time[offset.argmax()]),
+        is_drifting=bool(offset.argmax() >= (1 - _END) * (len(offset) - 1)),
         **of_tension,
     )

@@ -5,6 +5,8 @@ Theory: docs/theory/fmu_model.md#moving-base
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import numpy as np
 import scipy
 from numpy.typing import NDArray
@@ -21,12 +23,14 @@ from model.state_space.equations import (
     channel_signals,
     motion_signals,
 )
+from model.turbine.structure.total_mass import tower_and_top_mass
+from model.turbine.structure.turbine import TurbineStructure
 
 HULL_LOADS = {f"turbine_force_{axis}": "N" for axis in "xyz"} | {
     f"turbine_force_{axis * 2}": "N m" for axis in "xyz"
 }
 """Outputs: the force and the moment about the platform's reference point, in global axes."""
-_TOWER_BASE = tuple(f"TwrBs{load}{axis}t" for load in "FM" for axis in "xyz")
+TOWER_BASE = tuple(f"TwrBs{load}{axis}t" for load in "FM" for axis in "xyz")
 _ROTATIONS = PLATFORM_DOFS[3:]
 _OF_FLOATER = (
     Location.MEMBER,
@@ -45,13 +49,29 @@ def turbine_outputs(outputs: LinearOutputs) -> LinearOutputs:
     return outputs.select([name for name, waves in names if not (waves or name in of_floater)])
 
 
-def felt_accelerations(motion: NDArray, mean: NDArray, height: float) -> NDArray:
+class BaseHeights(NamedTuple):
+    """Heights of a turbine's parts above the platform's reference point [m]."""
+
+    tower_base: float
+    centre_of_mass: float
+    hub: float
+
+    @classmethod
+    def of(cls, structure: TurbineStructure) -> BaseHeights:
+        """Return the heights of a structure."""
+        centre = tower_and_top_mass(structure).height
+        heights = structure.tower.base_height, centre, structure.hub_height
+        return cls(*(float(height - structure.reference_point[2]) for height in heights))
+
+
+def felt_accelerations(motion: NDArray, mean: NDArray, heights: BaseHeights) -> NDArray:
     """Return the accelerations (6, times) that give a linear turbine the loads of an exact motion.
 
     `motion` (3, 6, times) has the positions and their two derivatives, with OpenFAST's Euler
     angles. The turbine takes its axes for those of the `mean` position (6,). The result is
     therefore the exact accelerations in the moving axes, referred to the mean ones. It includes the
-    centripetal acceleration at a `height` [m].
+    centripetal acceleration: that of the hub across the tower, which bends it, and that of the
+    centre of mass along it.
 
     These products of the motions are small, but they meet the resonance of a tower on a fixed base.
     """
@@ -64,9 +84,23 @@ def felt_accelerations(motion: NDArray, mean: NDArray, height: float) -> NDArray
     spin = of_roll + of_pitch + of_yaw
     # Each rotation turns the axes of those that follow it.
     spin_rate = np.matvec(axes, angular) + np.cross(of_yaw, of_pitch) + np.cross(spin, of_roll)
-    centripetal = np.cross(spin, np.cross(spin, [0.0, 0.0, height]))
+    arms = heights.hub, heights.hub, heights.centre_of_mass
+    centripetal = np.cross(spin, np.cross(spin, [0.0, 0.0, 1.0])) * arms
     linear = mean_turn.apply(turn.inv().apply(motion[2, :3].T) + centripetal)
     return np.vstack([linear.T, np.linalg.solve(_euler_axes(mean[3:]), spin_rate.T)])
+
+
+def exact_hull_loads(at_base: NDArray, angles: NDArray, mean: NDArray, height: float) -> NDArray:
+    """Return the `HULL_LOADS` (times, 6) for the `TOWER_BASE` loads (times, 6) at a height [m].
+
+    They are turned by the Euler `angles` (times, 3) themselves, and not to first order. The axial
+    force of a linear turbine lacks the cosine of the tilt from the `mean` angles (3,).
+    """
+    force, moment = np.hsplit(at_base.copy(), 2)
+    moment += np.cross([0.0, 0.0, height], force)
+    force[:, 2] *= np.cos(angles - mean)[:, :2].prod(axis=1)
+    turn = scipy.spatial.transform.Rotation.from_euler("xyz", angles)
+    return np.hstack([turn.apply(force), turn.apply(moment)])
 
 
 def _euler_axes(angles: NDArray) -> NDArray:
@@ -91,7 +125,7 @@ def base_means(equations: LinearEquations) -> dict[str, float]:
     """Return the `BASE_INPUTS` and the `HULL_LOADS` at the operating point."""
     position = equations.outputs.select(BASE_CHANNELS).mean
     inputs = np.pad(position, (0, len(BASE_INPUTS) - len(position)))
-    at_tower_base = equations.outputs.select(_TOWER_BASE).mean
+    at_tower_base = equations.outputs.select(TOWER_BASE).mean
     loads = hull_loads(equations).d @ np.append(at_tower_base, _further_heel(equations))
     return dict(zip(BASE_INPUTS | HULL_LOADS, np.append(inputs, loads).tolist(), strict=True))
 
@@ -110,7 +144,7 @@ def hull_loads(equations: LinearEquations) -> Block:
     heel = _linearised_heel(equations)
     to_hull = np.kron(np.eye(2), attitude(heel)) @ to_reference
 
-    channels = equations.outputs.select(_TOWER_BASE)
+    channels = equations.outputs.select(TOWER_BASE)
     per_rotation = reindex(channels.position, equations.dofs, _ROTATIONS)
     force_and_moment = to_hull @ (channels.mean - per_rotation @ _further_heel(equations))
     turning = np.vstack(list(-skew(force_and_moment.reshape(2, 3)))) @ attitude_rate(heel)

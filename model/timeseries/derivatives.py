@@ -13,6 +13,7 @@ from model import fourier
 
 _SMOOTHING = 33  # harmonics; their mean power scatters by a quarter
 _NOISE_MARGIN = 2.0  # on the noise level, so that hardly any band of pure noise exceeds it
+_COARSE = 0.5  # s; with a longer step, even the highest harmonics may be the motion itself
 _CONTINUATION = 100.0  # s before and after a record, in which its motion fades
 _FITTED = 60.0  # s at each end of a record, which give its prediction; they hold several waves
 _MEMORY = 15.0  # s of the prediction; it separates the modes of the tower from the waves
@@ -31,7 +32,8 @@ def with_derivatives(position: NDArray, step: float, time: NDArray) -> NDArray:
     duration = step * len(whole)
     period = whole - _ramp(whole[0], whole[-1], duration, step * np.arange(len(whole)))[0]
     amplitudes = fourier.amplitudes(period)
-    amplitudes *= _above_noise(np.abs(amplitudes) ** 2)
+    if step <= _COARSE:
+        amplitudes *= _above_noise(np.abs(amplitudes) ** 2)
 
     # The series is evaluated as finely as the wanted times, so that interpolation loses nothing.
     finer = max(1, round(step / np.diff(time).min(initial=step)))
@@ -88,8 +90,9 @@ def _above_noise(power: NDArray) -> NDArray:
     """Return Wiener's gain 1 − noise / power for the harmonics of a record with white noise.
 
     Two derivatives amplify noise by ω⁴ in its power, so the last digit of a file would otherwise
-    exceed the true acceleration. The noise is the median power in the top quarter of the band.
+    exceed the true acceleration. The noise is the largest power in the top quarter of the band,
+    because the rounding of a periodic motion has its power in a few harmonics.
     """
     smoothed = scipy.ndimage.convolve1d(power, np.full(_SMOOTHING, 1 / _SMOOTHING))
-    noise = _NOISE_MARGIN * np.median(smoothed[3 * len(power) // 4 :])
+    noise = _NOISE_MARGIN * smoothed[3 * len(power) // 4 :].max()
     return 1 - np.divide(noise, smoothed, out=np.ones(len(power)), where=smoothed > noise)

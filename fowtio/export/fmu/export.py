@@ -51,7 +51,7 @@ from model.froude import frequency_factor
 from model.state_space.equations import BASE_INPUTS, WINDS
 from model.state_space.line_drag import DYNAMIC_FORCES
 from model.state_space.mooring_table import COORDINATES
-from model.state_space.moving_base import HULL_LOADS
+from model.state_space.moving_base import HULL_LOADS, BaseHeights
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
 from model.state_space.radiation.fit import RadiationFit
 from model.state_space.wave_flow import flow_output_names
@@ -476,7 +476,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "hub_displacement": {
             n: float(arm) for n, arm in zip(names, hub_per_channel, strict=True) if arm
         },
-        **_turbine_mass(linearised),
+        **_moving_base(model, linearised),
         **_rotor_gain(model, linearised),
         **_coefficients(linearised),
     }
@@ -495,14 +495,17 @@ def _radiation_notes(fit: RadiationFit | None) -> dict:
     }
 
 
-def _turbine_mass(linearised: Linearised) -> dict:
-    """Return the mass (6, 6) that a moving base feels before its tower bends, as JSON data."""
+def _moving_base(model: Model, linearised: Linearised) -> dict:
+    """Return the heights, and the mass (6, 6) that the base feels before its tower bends."""
     if "motion" not in linearised.groups:
         return {}
     space = linearised.spaces[linearised.case_index]
     accelerations = tuple(BASE_INPUTS)[-6:]
     per_input = reindex(space.d, space.outputs, tuple(HULL_LOADS), 0)
-    return {"turbine_mass": (-reindex(per_input, space.inputs, accelerations)).tolist()}
+    return {
+        "turbine_mass": (-reindex(per_input, space.inputs, accelerations)).tolist(),
+        "base_heights_m": BaseHeights.of(model.structure)._asdict(),
+    }
 
 
 def _input_group(column: str) -> str:

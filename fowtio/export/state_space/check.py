@@ -17,6 +17,7 @@ TOLERANCE = 0.02
 # Below this damping ratio, an error of 2e-6 in a natural frequency changes the peak by TOLERANCE.
 UNDAMPED = 1e-4
 AROUND_UNDAMPED = 0.003  # relative distance from such a resonance within which nothing is compared
+_ROUNDING = 1e-12  # of the largest response of a channel to any input
 
 
 def undamped_frequencies(a: np.ndarray, band: np.ndarray) -> np.ndarray:
@@ -67,7 +68,9 @@ class ResponseCheck:
         by_input = np.moveaxis(magnitude, 2, 0)  # (inputs, frequencies, channels)
         # This mask (channels, inputs) says whether an input excites a channel at any frequency.
         responds = np.transpose([excited(of_input, units).any(axis=0) for of_input in by_input])
-        peak = np.where(responds, magnitude.max(axis=0), np.nan)
+        peak = magnitude.max(axis=0)
+        responds &= peak > _ROUNDING * peak.max(axis=1, keepdims=True)
+        peak = np.where(responds, peak, np.nan)
         # Where the response is nearly zero, the error refers to a fraction of its peak instead.
         relative = difference / np.maximum(magnitude, SMALL * peak)
         worst_hertz = self.omega[relative.argmax(axis=0)] / (2 * np.pi)

@@ -244,7 +244,7 @@ def _solved(result: LoadCaseResult, response: Response, inputs: Sequence[str]) -
         return solved_case(result, _outputs(result), response)
     outputs = join_outputs([_outputs(result), cyclic_outputs(result.point)])
     solved = solved_case(result, outputs, response)
-    direct = pitch_feedthrough(result.point, outputs)[:, 1:]
+    direct = pitch_feedthrough(result.point, solved.equations.outputs)[:, 1:]
     return replace(solved, equations=with_cyclic_pitch(solved.equations, direct))
 
 

@@ -13,7 +13,7 @@ from fowtio.errors import FormatError, ModelError, require_type
 from fowtio.export.fmu.simulation.simulate import Simulation, run_fmu
 from fowtio.formats.series.channels import NOTE, WAVE, ChannelFinding
 from fowtio.formats.series.read import read_timeseries
-from fowtio.formats.series.record import RecordSetup, read_record
+from fowtio.formats.series.record import PLATFORM, RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.platform_motion import PlatformMotion
 from fowtio.progress import log
@@ -170,6 +170,8 @@ def simulate_fmu(
         allow_deck_libraries=allow_deck_libraries,
         note=note,
     )
+    if motion is not None and reference is not None and len(reference.names) <= len(PLATFORM):
+        simulation, reference = replace(simulation, reference=None), None  # it has only motions
     end = float(simulation.time[-1])
     if discard is None:
         # Without a record, the start may be the subject of the simulation, as in a free decay.

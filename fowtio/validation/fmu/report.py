@@ -32,6 +32,7 @@ from fowtio.validation.statements import program_of
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
 _OF_ROTOR = ("Wind.HubSpeed", "Rotor.Speed", "Rotor.BladePitch", "Generator.Power")  # drawn first
+_ON_REQUEST = ("Turbine.Force", "Turbine.MomentY", "Blade2.RootMomentFlap")  # and before them
 
 
 def write_simulation(
@@ -158,7 +159,7 @@ def _drawing(simulation: ComparedSimulation) -> Drawing:
             for name, values in zip(simulation.names, simulation.values.T, strict=True)
             if np.ptp(values) > 0 and not name.endswith(("Velocity", "Acceleration"))
         ]
-        names.sort(key=lambda name: name not in _OF_ROTOR)
+        names.sort(key=lambda name: (not name.startswith(_ON_REQUEST), name not in _OF_ROTOR))
     names = names[:PANELS] or list(simulation.names[:1])
     figure = Chart(panels=[_panel(simulation, name) for name in names], columns=1)
     beside = f", with a reference driven by the same {_cause(simulation)}"

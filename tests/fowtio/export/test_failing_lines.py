@@ -93,6 +93,12 @@ def test_nothing_changes_before_a_failure_or_without_the_group(semi, tmp_path):
     assert plain_names < names
 
 
+def test_a_table_cannot_mend_a_line(semi, tmp_path):
+    (tmp_path / "inputs.csv").write_text("Time,Mooring.Failed[1]\n0,0\n5,1\n9,0\n")
+    with pytest.raises(fowtio.errors.FormatError, match="does not mend"):
+        fowtio.simulate_fmu(semi.files["2.0"], inputs=tmp_path / "inputs.csv")
+
+
 def test_both_versions_and_interfaces_agree(semi):
     signal = np.array(
         [(0, 0), (2, 0), (2, 1), (20, 1)], [("time", float), ("Mooring.Failed[3]", float)]

@@ -11,7 +11,7 @@ import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.events import Oscillation, PlatformMotion
 from fowtio.export.fmu.simulation.runner import Runner
-from model.state_space.moving_base import felt_accelerations
+from model.state_space.moving_base import BaseHeights, felt_accelerations
 from tests.support.models import shared_model
 from validation.scripts import moving_base
 
@@ -44,7 +44,8 @@ def test_the_felt_acceleration_is_that_of_a_rigid_body():
     # A linear model has the slopes of the position at the mean.
     steps = Rotation.from_euler("xyz", mean[3:] + 1e-7 * np.eye(3))
     slopes = np.vstack([np.eye(3), (steps.apply(point) - mean_turn.apply(point)) / 1e-7])
-    linear = mean_turn.inv().apply(felt_accelerations(motion, mean, point[2]).T @ slopes)
+    felt = felt_accelerations(motion, mean, BaseHeights(10.0, point[2], point[2]))
+    linear = mean_turn.inv().apply(felt.T @ slopes)
     assert linear[1:-1] == pytest.approx(exact, abs=1e-4 * np.abs(exact).max())
 
 
@@ -118,6 +119,32 @@ def test_the_command_moves_an_fmu_by_sinusoids(base, cli, tmp_path):
     amplitudes = [2 * (2 * np.pi / 10) ** 2, (2 * np.pi / 5) ** 2]
     std = data["statistics"]["Nacelle.AccelerationUp"]["std"]
     assert std == pytest.approx(np.linalg.norm(amplitudes) / np.sqrt(2), rel=0.01)
+
+
+@extended
+def test_the_loads_on_the_hull_have_global_axes(base):
+    """A surge of a yawed platform needs no sway force, and a periodic pitch no mean lift."""
+
+    def loads(motion):
+        names = ["Turbine.ForceX", "Turbine.ForceY", "Turbine.ForceZ"]
+        run = fowtio.simulate_fmu(base.files["2.0"], duration=100, motion=motion, outputs=names)
+        return run.values.T
+
+    yawed = Oscillation("yaw", np.radians(10), 1e6, np.pi / 2), Oscillation("surge", 2.0, 20.0)
+    x, y, weight = loads(PlatformMotion(yawed))
+    assert y.std() < 0.01 * x.std()
+    *_, lift = loads(PlatformMotion([Oscillation("pitch", np.radians(5), 10.0)]))
+    # The centripetal force alone is 1.1 % of the weight. The tower's bending adds a tenth to it.
+    assert lift.mean() == pytest.approx(weight.mean(), rel=2e-3)
+
+
+@extended
+def test_the_state_space_of_a_moving_base_takes_a_cyclic_pitch(oc4_folder):
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
+    plant = fowtio.state_space(model, "op18", loop="open", inputs=["motion", "individual_pitch"])
+    errors = plant.check.to_pandas()
+    assert errors.loc[("tilt_moment", "blade_pitch_cosine"), "error"] < 0.02
+    assert ("BldPitch1", "wind") not in errors.index  # the pitch is an input
 
 
 @extended

@@ -40,9 +40,10 @@ def test_the_command_reports_the_peaks_of_openfast(cli, tmp_path):
 @pytest.mark.slow
 def test_a_floater_with_three_lines_drifts_past_its_anchors(cli, oc4_folder, tmp_path):
     study = oc4_folder / "oc4_operating.fowt"
-    options = "--duration", 1500, "--no-figures", "--json", "-o", tmp_path
+    options = "--no-figures", "--json", "-o", tmp_path
     report = json.loads(cli("simulate", study, "--fail-line", "2", *options).out)
     assert report["line_failure"]["offset"] > 418.8  # m, the x of both remaining anchors
+    assert not report["line_failure"]["is_drifting"]
     assert "event_range" not in {alert["code"] for alert in report["alerts"]}
 
 
@@ -53,6 +54,10 @@ def test_an_impossible_failure_is_refused(cli, tmp_path):
     with pytest.raises(ModelError, match="duration"):
         fowtio.simulate(shared_model(SEMI), "calm", event=LineFailure(1, 50.0), duration=40.0)
     assert cli("simulate", SEMI, "--fail-line", "two", "-o", tmp_path).code == 2
+    assert cli("simulate", SEMI, "--fail-line", 1, "--fail-line", 2, "-o", tmp_path).code == 2
+    locked = shared_model(SEMI).with_value("dofs", ("heave", "pitch", "tower_fa1"))
+    with pytest.raises(ModelError, match="cannot drift"):
+        fowtio.simulate(locked, "calm", event=LineFailure(1))
 
 
 @pytest.mark.extended

@@ -30,6 +30,21 @@ def test_rounding_does_not_reach_the_acceleration():
     assert (acceleration - exact[2]).std() < 0.01 * exact[2].std()
 
 
+def test_the_rounding_of_a_periodic_motion_is_noise_too():
+    """Its error repeats, and so has a few strong harmonics in place of a flat spectrum."""
+    time, omega = np.arange(0, 400, 0.05), 2 * np.pi / 10
+    exact = -(omega**2) * np.sin(omega * time)
+    _, _, acceleration = with_derivatives(np.sin(omega * time).round(2), 0.05, time)
+    assert (acceleration - exact).std() < 0.02 * exact.std()
+
+
+@pytest.mark.parametrize("rows", [3, 6, 11, 40])
+def test_the_motion_passes_through_the_rows_of_a_coarse_record(rows):
+    time = np.linspace(0, 100, rows)
+    ramp = 5 * np.minimum(time / 50, 1.0)
+    assert with_derivatives(ramp, time[1], time)[0] == pytest.approx(ramp, abs=1e-9)
+
+
 def test_a_record_that_begins_at_rest_has_no_past():
     time = np.arange(0, 200, 0.1)
     position = 3 + 2 * np.exp(-(((time - 25) / 3) ** 2))

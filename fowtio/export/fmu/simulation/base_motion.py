@@ -10,22 +10,32 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, ModelError
 from fowtio.events import SETTLING
-from fowtio.export.fmu.names import input_name
+from fowtio.export.fmu.names import input_name, output_name
 from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.platform_motion import AZIMUTH, PlatformMotion
 from model.reuse import cached_property
 from model.state_space.equations import BASE_INPUTS
-from model.state_space.moving_base import felt_accelerations
+from model.state_space.moving_base import (
+    HULL_LOADS,
+    TOWER_BASE,
+    BaseHeights,
+    exact_hull_loads,
+    felt_accelerations,
+)
 
 MOTION_STEP = 0.025  # s; straight lines between such steps lose 0.05 % at a tower mode of 0.5 Hz
 _NAMES = [input_name(column)[0] for column in BASE_INPUTS]
 _POSITIONS, _VELOCITIES = _NAMES[:6], _NAMES[6:12]
+_HULL_LOADS, _TOWER_BASE = (
+    [output_name(n)[0] for n in names] for names in (HULL_LOADS, TOWER_BASE)
+)
 _DEFLECTIONS = ("Tower.TopDeflectionFA", "Tower.TopDeflectionSS")
 _INITIAL = [f"Initial.Tower{mode}{rate}" for mode in ("FA1", "SS1") for rate in ("", "Velocity")]
+_FEWEST_STEPS = 10  # in the period of a sinusoid
 _AT_REST = 0.01  # of the largest velocity of a motion
 _TRIAL = 0.01  # m and m/s, the initial values whose effects are measured
 _DECAYED = 0.02  # of an initial value; a mode that keeps less through the settling is left alone
@@ -52,9 +62,15 @@ def run_in_motion(
             expected="an FMU whose platform motions are inputs",
             hint="Export it with --inputs motion",
         )
+    period = min((part.period for part in motion.oscillations), default=np.inf)
+    if period < _FEWEST_STEPS * step:
+        raise ModelError(
+            f"the motion has a period of {period:g} s, which steps of {step:g} s cannot follow;"
+            f" expected at least {_FEWEST_STEPS * step:g} s"
+        )
     earlier = round(SETTLING / runner.notes["froude_factor"] / step)
     run = _MotionRun(runner, motion, steps, step, earlier, inputs, parameters)
-    return run.in_phase().without_free_vibration().outputs(outputs, controller)
+    return run.in_phase().without_free_vibration().turned_outputs(outputs, controller)
 
 
 @dataclass(frozen=True, eq=False)
@@ -69,13 +85,23 @@ class _MotionRun:
     others: Mapping[str, np.ndarray]
     parameters: Mapping[str, float]
 
+    @property
+    def mean(self) -> np.ndarray:
+        """The mean position (6,) of the FMU."""
+        return np.array([self.runner.constant(name) for name in _POSITIONS])
+
+    @property
+    def heights(self) -> BaseHeights:
+        """Those of the FMU's turbine."""
+        return BaseHeights(**self.runner.notes["base_heights_m"])
+
     @cached_property
     def inputs(self) -> dict[str, np.ndarray]:
         """All inputs at each step."""
         time = self.step * np.arange(-self.earlier, self.steps + 1)
-        mean = np.array([self.runner.constant(name) for name in _POSITIONS])
+        mean = self.mean
         values = self.motion.at(time, mean)
-        values[2] = felt_accelerations(values, mean, self.runner.notes["hub_height_m"])
+        values[2] = felt_accelerations(values, mean, self.heights)
         # The FMU starts in its mean position, and leaves it smoothly in half of the earlier time.
         start = np.pad([mean], [(0, 2), (0, 0)])[..., None]
         fade = np.sin(np.pi / 2 * np.minimum(2 * (1 - time / time[0]), 1.0)) ** 2
@@ -95,6 +121,21 @@ class _MotionRun:
         return self.runner.run(
             steps, self.step, inputs, names, self.parameters, controller, first=self.earlier
         )
+
+    def turned_outputs(
+        self, names: Sequence[str], controller: BladedController | None
+    ) -> np.ndarray:
+        """Return the `outputs`, with the loads on the hull in the exact global axes.
+
+        The FMU gets its accelerations in the moving axes, so its own are turned too little.
+        """
+        asked = [*names, *(name for name in _TOWER_BASE if name not in names)]
+        columns = dict(zip(asked, self.outputs(asked, controller).T, strict=True))
+        at_base = np.transpose([columns[name] for name in _TOWER_BASE])
+        angles = np.transpose([self.inputs[name][self.earlier :] for name in _POSITIONS[3:]])
+        loads = exact_hull_loads(at_base, angles, self.mean[3:], self.heights.tower_base)
+        columns |= dict(zip(_HULL_LOADS, loads.T, strict=True))
+        return np.transpose([columns[name] for name in names])
 
     def in_phase(self) -> _MotionRun:
         """Return the run in which the rotor has the recorded azimuth on average, if there is one.
@@ -157,5 +198,5 @@ def require_rates(runner: Runner, table: TimeSeries) -> None:
             raise FormatError(
                 table.source,
                 expected=f"the columns {' and '.join(rates)} beside {name}",
-                hint="To have them derived, give the positions as a time series with --motion",
+                hint="To derive them, name the columns PtfmSurge to PtfmYaw, and use --motion",
             )

@@ -16,6 +16,7 @@ from fowtio.formats.units import channel_unit
 from fowtio.progress import log
 
 _MODE = input_name(COMMAND_MODE)[0]
+_FAILED = "Mooring.Failed"
 _COMMANDS = [input_name(column)[0] for column in COMMANDS]  # with the mode
 
 
@@ -63,6 +64,9 @@ def _switch(table: TimeSeries, name: str, time: np.ndarray) -> np.ndarray:
     values = table.channel(name)
     if len(unknown := np.setdiff1d(values, [0, 1])):
         raise FormatError(table.source, expected=f"{name} 0 or 1", found=f"{unknown[0]:g}")
+    if name.startswith(_FAILED) and (np.diff(values) < 0).any():
+        expected = f"{name} 1 from the failure on, because a line does not mend"
+        raise FormatError(table.source, expected=expected, found="a return to 0")
     return values[_last_rows(table, time)]
 
 
