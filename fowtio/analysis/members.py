@@ -1,58 +1,91 @@
-"""The stresses at the ends of the tubular members of an elastic hull."""
+"""The stresses at the ends of the members of an elastic hull.
+
+Theory: docs/theory/hull_frame.md#stresses
+"""
 
 from __future__ import annotations
 
-import math
 from dataclasses import replace
+from typing import NamedTuple
 
 import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.solved import point_statistics
-from model.hull.stress import POINTS, stress_channels
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, join_outputs
+from model.hull.stress import LOADS, POINTS, stress_channels
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_mean, join_outputs
+from model.loads.lifetime import grouped_moments
 from model.loads.members import MemberLoads
-from model.loads.statistics import Statistics, join
+from model.loads.statistics import Statistics, join, moment_statistics, with_periodic
 from model.reuse import shared_results
 
-_CHUNK = 6 * POINTS  # channels; each takes a megabyte in turbulent wind
+_HOT_SPOTS = 12  # points with the largest stresses, whose extremes need not be Gaussian
+
+
+class _StressChannels(NamedTuple):
+    """Section loads, stresses [Pa], and the factors (stresses, loads) between them."""
+
+    loads: LinearOutputs
+    stresses: LinearOutputs
+    factors: np.ndarray
 
 
 def member_stresses(result: LoadCaseResult) -> Statistics | None:
-    """Return the statistics of the stresses [Pa] at the ends of the tubular members of a hull.
+    """Return the statistics of the stresses [Pa] at the ends of the tubes and boxes of a hull.
 
-    The DELs are those of Dirlik's method. The result is None for a rigid hull or one without tubes.
+    The DELs are those of Dirlik's method. The result is None for a rigid hull or one without these.
     """
     point = result.point
-    outputs = _stress_outputs(point, result.model.options.drag_model) if point.system.hull else None
-    if outputs is None:
+    channels = _channels(point, result.model.options.drag_model) if point.system.hull else None
+    if channels is None:
         return None
-    settings = replace(result.settings, del_method="dirlik")
-    # The statistics of a controlled turbine need the signals of its rotor. Only their constant
-    # matrices are kept, without the terms that depend on the frequency or on the response.
-    signals = point.outputs.select(ROTOR_CHANNELS if result.rotor else [])
-    signals = replace(signals, lag=None, in_response=())
+    gaussian = _gaussian_statistics(result, channels)
+    order = [gaussian.names[k] for k in np.argsort(-gaussian.largest, kind="stable")]
+    hot_spots = _statistics_of(result, channels.stresses.select(order[:_HOT_SPOTS]))
+    return join([hot_spots, gaussian.select(order[_HOT_SPOTS:])]).select(gaussian.names)
 
-    # The channels are evaluated in chunks, which limits the memory.
-    parts = []
-    for chunk in np.array_split(outputs.names, math.ceil(len(outputs.names) / _CHUNK)):
-        names = chunk.tolist()
-        channels = join_outputs([signals, outputs.select(names)])
-        no_blade_channels = outputs.select([])
-        with_stresses = replace(point, outputs=channels, cyclic=no_blade_channels)
-        statistics = point_statistics(with_stresses, result.response, settings, result.rotor)
-        parts.append(statistics.select(names))
-    return join(parts)
+
+def _gaussian_statistics(result: LoadCaseResult, channels: _StressChannels) -> Statistics:
+    """Return the statistics of all stresses, from the cross moments of each end's three loads."""
+    loads, stresses, factors = channels
+    response, ends = result.response, len(loads.names) // LOADS
+    of_ends = np.einsum("epel->epl", factors.reshape(ends, POINTS, ends, LOADS))
+    cross = grouped_moments(loads, response, LOADS)
+    moments = np.einsum("epa,epb,eabk->epk", of_ends, of_ends, cross).reshape(len(factors), -1)
+    mean = factors @ channel_mean(loads, response)
+    random = moment_statistics(
+        stresses.names, stresses.units, mean, moments.clip(0.0), result.settings.duration
+    )
+    rotating = _with_outputs(result.point, loads).rotating(response)
+    periodic = rotating.periodic if rotating else None
+    return with_periodic(random, periodic and periodic.combined(factors))
+
+
+def _statistics_of(result: LoadCaseResult, stresses: LinearOutputs) -> Statistics:
+    """Return the statistics of some stresses, by the methods of all other channels."""
+    # Those of a controlled turbine need the signals of its rotor. Only their constant matrices are
+    # kept, without the terms that depend on the frequency or on the response.
+    signals = result.point.outputs.select(ROTOR_CHANNELS if result.rotor else [])
+    signals = replace(signals, lag=None, in_response=())
+    point = _with_outputs(result.point, join_outputs([signals, stresses]))
+    settings = replace(result.settings, del_method="dirlik")
+    return point_statistics(point, result.response, settings, result.rotor).select(stresses.names)
+
+
+def _with_outputs(point: OperatingPoint, outputs: LinearOutputs) -> OperatingPoint:
+    return replace(point, outputs=outputs, cyclic=outputs.select([]))
 
 
 @shared_results(1)  # load cases are solved one operating point after another
-def _stress_outputs(point: OperatingPoint, drag: str) -> LinearOutputs | None:
-    """Return the stresses [Pa] as combinations of member loads; None if the hull has no tubes."""
+def _channels(point: OperatingPoint, drag: str) -> _StressChannels | None:
+    """Return the channels about an operating point; None if the hull has no tubes and boxes."""
     assert point.system.hull is not None
-    loads, names, stress_per_load = stress_channels(point.system.hull.modes.hull.frame)
-    if not names:
+    loads, stresses, factors = stress_channels(point.system.hull.modes.hull.frame)
+    if not stresses:
         return None
-    units = ["Pa"] * len(names)
-    channels = names, units, stress_per_load
-    return MemberLoads(point.system, point.mean, loads, drag, channels).outputs()
+    names = [load.name for load in loads]
+    units = [*(load.unit for load in loads), *["Pa"] * len(stresses)]
+    both = [*names, *stresses], units, np.vstack([np.eye(len(loads)), factors])
+    outputs = MemberLoads(point.system, point.mean, loads, drag, both).outputs()
+    return _StressChannels(outputs.select(names), outputs.select(stresses), factors)

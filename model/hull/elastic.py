@@ -60,6 +60,11 @@ class SectionLoad(NamedTuple):
     length_fraction: float
     component: int
 
+    @property
+    def unit(self) -> str:
+        """That of a force or of a moment."""
+        return "N m" if self.component > 2 else "N"
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class ElasticHull:

@@ -16,6 +16,7 @@ from model.hull.elastic import SectionLoad, end_load
 from model.hull.frame import Beam, BeamFrame
 from model.hull.sections import BeamSection
 
+LOADS = 3  # of an end: the axial force and two moments
 POINTS = 8
 """Around a section, as DNV-RP-C203 asks for a tubular joint; the first lies on its x axis."""
 YIELD_STRENGTH = 355e6  # Pa, of the structural steel S355

@@ -377,7 +377,7 @@ def channel_response(outputs: LinearOutputs, response: Response) -> ChannelRespo
     return ChannelResponse(
         names=outputs.names,
         units=outputs.units,
-        transfer=_transfer(outputs, response, dynamic),
+        transfer=channel_transfer(outputs, response, dynamic),
         headings=len(response.excitation.heading),
         mean=channel_mean(outputs, response),
         incoherent=_incoherent_spectra(outputs, response, dynamic),
@@ -493,6 +493,16 @@ class DynamicChannels:
         motion = np.moveaxis(self._response.motion, -1, -3).copy()
         return np.moveaxis(self._output_matrix @ motion, -3, -1)
 
+    def incoherent_cross(self, size: int) -> np.ndarray:
+        """Return the co-spectra (frequencies, groups, size, size) due to incoherent motions.
+
+        They are those among each `size` consecutive channels, in one load case.
+        """
+        matrix = self._output_matrix.astype(np.complex64)
+        product = matrix @ self._response.incoherent.astype(np.complex64)
+        grouped = len(matrix), -1, size, 2 * matrix.shape[-1]
+        return as_real(product).reshape(grouped) @ as_real(matrix).reshape(grouped).mT
+
     def incoherent(self) -> np.ndarray:
         """Return the spectra (..., frequencies, channels) due to incoherent motions and forces."""
         matrix = self._output_matrix
@@ -512,16 +522,14 @@ def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
 
 
-def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the transfer functions (..., channels, inputs, frequencies) in a response."""
-    return _transfer(outputs, response, DynamicChannels(outputs, response))
-
-
-def _transfer(outputs: LinearOutputs, response: Response, dynamic: DynamicChannels) -> np.ndarray:
+def channel_transfer(
+    outputs: LinearOutputs, response: Response, dynamic: DynamicChannels | None = None
+) -> np.ndarray:
     """Return the transfer functions H = C X + D (..., channels, inputs, frequencies).
 
     C is the output matrix, X the motion per unit input, and D the direct effect of the inputs.
     """
+    dynamic = dynamic or DynamicChannels(outputs, response)
     motion = response.motion
     omega = response.excitation.omega
     # For most channels, C is a polynomial in ω. `dynamic` handles the others: those of forces such

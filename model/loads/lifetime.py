@@ -63,6 +63,24 @@ def _moments(outputs: LinearOutputs, response: Response, spectra: np.ndarray) ->
     return moments
 
 
+def grouped_moments(outputs: LinearOutputs, response: Response, size: int) -> np.ndarray:
+    """Return the cross moments (groups, size, size, 4) among each `size` consecutive channels.
+
+    They give the moments of any combination of these, in one load case. All of the channels must
+    be `DynamicChannels`, as section loads are.
+    """
+    dynamic = DynamicChannels(outputs, response)
+    transfer = channel_transfer(outputs, response, dynamic)
+    inputs, frequencies = transfer.shape[1:]
+    amplitudes = transfer * np.sqrt(response.excitation.stacked(inputs))
+    by_frequency = np.moveaxis(amplitudes, -1, 0).copy()
+    parts = as_real(by_frequency).reshape(frequencies, -1, size, 2 * inputs)
+    spectra = parts @ parts.mT
+    if response.has_incoherent_part:
+        spectra += dynamic.incoherent_cross(size)
+    return np.tensordot(spectra, _moment_weights(response.excitation.omega), (0, 1))
+
+
 def _moment_weights(omega: np.ndarray) -> np.ndarray:
     """Return the weights (4, frequencies) of frequencies in the moments m0, m1, m2 and m4 in Hz."""
     return integration_weights(omega) * (omega / (2 * np.pi)) ** np.array(ORDERS)[:, None]

@@ -16,11 +16,13 @@ from dataclasses import replace
 from typing import Any
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 
 from model.dynamics.dofs import PLATFORM, reindex
 from model.dynamics.excitation import Excitation, calm
 from model.dynamics.force import ForceChannels, LinearisedForce, LinearTerms
+from model.dynamics.motion import real_product
 from model.hull.elastic import SectionLoad
 from model.hull.loads import HullLoads
 from model.hydro.drag.elements import steady_drag
@@ -63,7 +65,7 @@ class MemberLoads:
         `channels` holds names, units and factors (channels, loads) of combinations of the `loads`.
         """
         assert system.hull is not None
-        units = ["N m" if load.component > 2 else "N" for load in loads]  # forces come first
+        units = [load.unit for load in loads]
         plain_loads = [load.name for load in loads], units, np.eye(len(loads))  # one channel each
         names, units, factors = channels or plain_loads
         self.names = tuple(names)
@@ -152,7 +154,12 @@ class MemberLoads:
             """
             at = grid.omega.searchsorted(omega)  # indices of the wanted frequencies
             # `output_matrix` turns the generalised forces of the potential flow into section loads.
-            loads = np.tensordot(self.output_matrix[channels], self._potential(waves)[..., at], 1)
+            potential = self._potential(waves)
+            potential = potential if len(at) == len(grid.omega) else potential[..., at]
+            # A channel has only a few of the influence fields.
+            matrix = scipy.sparse.csr_array(self.output_matrix[channels])
+            loads = real_product(matrix, potential.reshape(len(potential), -1))
+            loads = loads.reshape(len(channels), *potential.shape[1:])
             # `response.forces` holds the result of each force by name. That of a drag force is its
             # converged coefficients, which give loads (cases, frequencies, channels, inputs).
             for name in self.drags.keys() & response.forces:
@@ -210,7 +217,7 @@ class MemberLoads:
                 loads[..., :motions] = -terms.dynamic_stiffness
             if terms.excitation is not None:
                 loads[..., motions:] = terms.excitation
-            self._in_waves = key, np.moveaxis(loads, 0, -1)
+            self._in_waves = key, np.moveaxis(loads, 0, -1).copy()
         return self._in_waves[1]
 
     @cached_property
