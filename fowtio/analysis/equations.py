@@ -176,12 +176,8 @@ def hydro_loads(model: Model, system: System, mean: MeanPosition) -> HydroLoads:
     if system.current is not None:
         parts.append(_steady_current(model, system.current))
     source = model.source
-    if source is not None and source.platforms is not None:
-        whole, without = (
-            platform_contribution(body, model.gravity, "", heel) for body in source.platforms
-        )
-        terms = ("mass", "stiffness", "force")
-        parts.append(replace(whole, **{k: getattr(whole, k) - getattr(without, k) for k in terms}))
+    if source is not None and source.hydrodyn_mass is not None:
+        parts.append(platform_contribution(source.hydrodyn_mass, model.gravity, "", heel))
 
     points = source.body_points if source is not None else [np.zeros(3)]
     body = without_members(system.hydro)

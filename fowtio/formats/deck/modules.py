@@ -44,7 +44,9 @@ class Modules:
     hull : ElasticHull or None
         SubDyn's frame with all these masses, but without the water.
     platform_masses : tuple of RigidBody
-        The ballast and marine growth of HydroDyn, and the frame of SubDyn.
+        The `hydrodyn_masses`, and the frame of SubDyn.
+    hydrodyn_masses : tuple of RigidBody
+        The ballast and marine growth of HydroDyn.
     notes : tuple of Problem
         What was noticed, assumed or simplified while reading.
     """
@@ -60,6 +62,7 @@ class Modules:
     servodyn: ServoDyn | None
     hull: ElasticHull | None = None
     platform_masses: tuple[RigidBody, ...] = ()
+    hydrodyn_masses: tuple[RigidBody, ...] = ()
     notes: tuple[Problem, ...] = ()
 
     __repr__ = brief_repr
@@ -145,6 +148,7 @@ def coupled(separate: Modules, subdyn: SubDyn | None, water_level: float = 0.0) 
         servodyn=servodyn,
         hull=hull,
         platform_masses=masses,
+        hydrodyn_masses=tuple(carried),
         notes=tuple(dict.fromkeys(notes)),
     )
 

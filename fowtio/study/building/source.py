@@ -22,7 +22,7 @@ from fowtio.study.study_file import Study
 from fowtio.study.turbine.choice import TurbineOrigin
 from fowtio.study.turbine.linearised.system import LinearisedSystem
 from model.describe import brief_repr
-from model.dynamics.rigid_body import RigidBody
+from model.dynamics.rigid_body import RigidBody, joined
 from model.hydro.strip.members import Members
 
 
@@ -102,11 +102,11 @@ class Source:
         return 0.0 if stiffness is None else stiffness
 
     @property
-    def platforms(self) -> tuple[RigidBody, RigidBody] | None:
-        """ElastoDyn's platform with and without the ballast and the marine growth of HydroDyn."""
-        if self.modules is None or (elastodyn := self.modules.elastodyn) is None:
+    def hydrodyn_mass(self) -> RigidBody | None:
+        """The ballast and the marine growth that HydroDyn adds to ElastoDyn's platform."""
+        if self.modules is None or not (self.modules.elastodyn and self.modules.hydrodyn_masses):
             return None
-        return elastodyn.structure.platform, elastodyn.own_structure.platform
+        return joined(self.modules.hydrodyn_masses)
 
     @property
     def body_points(self) -> list[NDArray]:
