@@ -187,8 +187,8 @@ class ModelProvenance(StudyProvenance, Protocol):
         """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
 
     @property
-    def platforms(self) -> tuple[RigidBody, RigidBody] | None:
-        """ElastoDyn's platform with and without the masses that HydroDyn adds."""
+    def hydrodyn_mass(self) -> RigidBody | None:
+        """The masses that HydroDyn adds to the platform."""
 
     @property
     def body_points(self) -> list[NDArray]:
