@@ -183,7 +183,9 @@ def loads(
     heel_limit: _NUMBER = None,
     acceleration_limit: _NUMBER = None,
     air_gap_limit: _NUMBER = None,
+    overspeed_limit: _NUMBER = None,
     broken_offset_limit: _NUMBER = None,
+    design_current: _NUMBER = None,
     life: _NUMBER = None,
     frequency_margin: _NUMBER = None,
     curve: _TEXT = None,
@@ -198,6 +200,7 @@ def loads(
     mooring_factor: _NUMBER = None,
     rope_factor: _NUMBER = None,
     capacity_factor: _NUMBER = None,
+    anchor_factor: _NUMBER = None,
     anchors: _TEXT = None,
     directions: _TEXT = None,
     uls_factors: _PAIR = None,
@@ -220,6 +223,7 @@ def loads(
     """
 
     from fowtio.alerts import FAILED
+    from fowtio.lifetime.current import with_design_current
     from fowtio.lifetime.design_cases import BinWidths
     from fowtio.lifetime.fatigue.settings import FatigueSettings
     from fowtio.lifetime.handover import hand_over, with_handover
@@ -244,7 +248,9 @@ def loads(
         "heel_limit": heel_limit and radians(heel_limit),
         "acceleration_limit": acceleration_limit,
         "air_gap_limit": air_gap_limit,
+        "overspeed_limit": overspeed_limit,
         "broken_offset_limit": broken_offset_limit,
+        "design_current": design_current,
         "years": life,
         "frequency_margin": frequency_margin and frequency_margin / 100,
         "detail": curve,
@@ -258,6 +264,7 @@ def loads(
         "mooring_factor": mooring_factor,
         "rope_factor": rope_factor,
         "capacity_factor": capacity_factor,
+        "anchor_factor": anchor_factor,
         "anchors": anchors,
         "directions": directions,
         "uls_factors": uls_factors,
@@ -271,7 +278,8 @@ def loads(
     given = {name: value for name, value in options.items() if value is not None}
     settings = FatigueSettings(**given, broken_lines=broken_lines, as_is=as_is)
 
-    model = build(load(case))
+    study = load(case)
+    model = build(study)
     site_data = None if site is None else load_site(site)
     table_cases = read_cases(
         cases or [],
@@ -303,7 +311,8 @@ def loads(
             command += " --as-is"
         else:
             model, _ = with_design_physics(model)
-        return write_plan(load_cases, model, site_data, folder, command, jobs)
+        planned = with_design_current(load_cases, model, site_data, settings.with_basis_of(study))
+        return write_plan(planned, model, site_data, folder, command, jobs)
 
     unfinished = path_inside(folder, "unfinished")
     with workers(jobs, dask) as run:

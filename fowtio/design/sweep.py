@@ -140,7 +140,7 @@ class _Solver:
             "weakest_height": life and loads.weakest_station.height,
             "tower_utilisation": rows[TOWER_STRESS].utilisation if TOWER_STRESS in rows else None,
             "frequency_margin": per_cent and per_cent / 100,
-            "cost": self.hull and self.hull.cost(self._dimensions(indices), loads.anchor_tension),
+            "cost": self.hull and self.hull.cost(self._dimensions(indices), loads.anchor_capacity),
         }
 
     def _dimensions(self, indices: _Variant) -> dict[str, float]:

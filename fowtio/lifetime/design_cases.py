@@ -141,7 +141,8 @@ def site_load_cases(
     Parameters
     ----------
     site : Site
-        Wind, waves, currents and water levels.
+        Wind, waves, currents and water levels. If it has no current, `fatigue_study` adds that of
+        the design basis.
     return_period : float
         Return period of the severe seas and of the extreme storm [years].
     model : Model, optional
@@ -242,7 +243,7 @@ def _load_case(site: Site, design_case: str, state: Sequence[float], **values: A
 
 
 def _current(*speeds: float | None) -> Current | None:
-    """Return the current of the first speed [m/s] that the site gives; None is the deck's."""
+    """Return the current of the first speed [m/s] that the site gives, if it gives any."""
     return next((Current(sub_surface=speed) for speed in speeds if speed is not None), None)
 
 

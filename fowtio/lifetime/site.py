@@ -85,7 +85,7 @@ class Site:
         None,
     )
     normal_current: float | None = entry(
-        "NormalCurrent", _SPEED, "surface current in operation; DEFAULT: that of the deck", None
+        "NormalCurrent", _SPEED, "surface current in operation; DEFAULT: the DesignCurrent", None
     )
     one_year_current: float | None = entry(
         "OneYearCurrent", _SPEED, "surface current of one year; DEFAULT: ExtremeCurrent", None

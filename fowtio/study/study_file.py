@@ -93,6 +93,7 @@ from model.turbine.structure.blade import BLADE_DOFS
 from model.turbine.structure.tower import TOWER_MODES
 
 MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
+MAX_OVERSPEED, MAX_CURRENT = 3.0, 10.0  # larger numbers are in rpm, per cent or cm/s
 MASS_SOURCES = ("auto", "lin", "deck")
 IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
 _SIGNATURES = {"png": b"\x89PNG\r\n\x1a\n", "jpeg": b"\xff\xd8\xff"}
@@ -357,9 +358,6 @@ class DesignLimits:
         "largest allowed horizontal acceleration of the nacelle",
         None,
     )
-    air_gap_limit: float | None = entry(
-        "AirGapLimit", number("m"), "smallest air gap below AirGapPoints, or the tower base", None
-    )
     broken_offset_limit: float | None = entry(
         "BrokenOffsetLimit", LENGTH, "largest allowed offset with a broken line", None
     )
@@ -393,6 +391,27 @@ DESIGN_BASIS = tuple(
             "required margin of the tower modes to 1P and blade passing",
             5,
         ),
+        (
+            "AirGapLimit",
+            "air_gap_limit",
+            number("m"),
+            "smallest air gap below AirGapPoints, or if stated below the tower base",
+            1.5,
+        ),
+        (
+            "OverspeedLimit",
+            "overspeed_limit",
+            number(above=1, maximum=MAX_OVERSPEED),
+            "largest rotor speed in power production, over the rated speed",
+            "that at which the controller shuts down, or 1.2",
+        ),
+        (
+            "DesignCurrent",
+            "design_current",
+            number("m/s", minimum=0, maximum=MAX_CURRENT),
+            "surface current of the design load cases to which no site, row or deck gives one",
+            0.5,
+        ),
         ("Detail", "detail", choice(DETAILS), "S-N curve of DNV-RP-C203", "D"),
         ("Environment", "environment", choice(ENVIRONMENTS), "environment of that curve", "air"),
         ("TowerDFF", "design_factor", _FACTOR, "design fatigue factor of tower and members", 3),
@@ -405,6 +424,7 @@ DESIGN_BASIS = tuple(
         ("ULSFactors", "uls_factors", _FACTORS, "on mean and dynamic tension", "1.3 1.75"),
         ("ALSFactors", "als_factors", _FACTORS, "the same with a broken line", "1.0 1.1"),
         ("CapacityFactor", "capacity_factor", _FACTOR, "line strength over the MBL", 0.95),
+        ("AnchorFactor", "anchor_factor", _FACTOR, "anchor capacity over design tension", 1.3),
         ("Anchors", "anchors", choice(ANCHORS), "drag anchors must not be lifted", "unknown"),
         (
             "Directions",

@@ -10,7 +10,7 @@ Theory: docs/reference/hull_design.md
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 import numpy as np
@@ -146,6 +146,8 @@ class Hull:
         Density of the ballast [kg/m³], by default that of concrete.
     compartment_size : float
         Largest length and width of a compartment, if this ballast is water [m].
+    bulkhead_wall : float, optional
+        Mean thickness of the bulkheads between them [m]; by default that of the member's wall.
     openings : (points, 3) array, optional
         Points through which water would enter the hull [m]; by default the foot of the tower.
     family : str
@@ -159,6 +161,7 @@ class Hull:
     tower_base: NDArray | None = None
     ballast_density: float = CONCRETE_DENSITY
     compartment_size: float = COMPARTMENT_SIZE
+    bulkhead_wall: float | None = None
     openings: NDArray | None = None
     family: str = ""
     dimensions: Mapping[str, float] = field(default_factory=dict)
@@ -311,10 +314,33 @@ class Hull:
         """Mass moments ∫ p pᵀ dm (members, 4, 4) of walls and end plates, p = (x, y, z, 1)."""
         return structure_moments(self.members)
 
+    @cached_property
+    def bulkheads(self) -> NDArray:
+        """Mass moments (n, 4, 4) of the assumed bulkheads, one between each two compartments."""
+        moments = [plate.density * plate.thickness * area for plate, area in self._bulkheads()]
+        return np.reshape(moments, (-1, 4, 4))
+
+    def _bulkheads(self) -> Iterator[tuple[Plating, NDArray]]:
+        """Yield the plate of each assumed bulkhead, and its area moments (4, 4).
+
+        It is of the material of the segment in which its centre lies.
+        """
+        for tank in self.tanks:
+            segments = [member for member in self.members if member.name == tank.member]
+            for moments in tank.bulkheads:
+                area = float(moments[3, 3])
+                host = _nearest(segments, moments[3, :3] / area)
+                given = tank.layout.bulkhead_wall
+                if wall := host.wall if given is None else given:
+                    plate = Plating(
+                        name="Bulkheads", area=area, thickness=wall, density=host.density
+                    )
+                    yield plate, moments
+
     @property
     def lightship(self) -> NDArray:
         """Mass moments (4, 4) of the hull without ballast."""
-        return self.steel.sum(axis=0)
+        return self.steel.sum(axis=0) + self.bulkheads.sum(axis=0)
 
     @property
     def steel_mass(self) -> float:
@@ -336,6 +362,8 @@ class Hull:
                 # The area follows from the mass, and so includes the end plates.
                 area = max(mass, 0.0) / (member.density * member.wall)
                 areas[member.part, member.wall, member.density] += area
+        for plate, _ in self._bulkheads():
+            areas[plate.name, plate.thickness, plate.density] += plate.area
         return tuple(
             Plating(name=part, area=area, thickness=wall, density=density)
             for (part, wall, density), area in areas.items()
@@ -343,8 +371,14 @@ class Hull:
 
     @cached_property
     def tanks(self) -> tuple[TankSpace, ...]:
-        """The tanks with their compartments. Each member that takes ballast is one tank."""
-        layout = TankLayout(density=self.ballast_density, compartment_size=self.compartment_size)
+        """The tanks of water with their compartments, one in each member that takes ballast."""
+        layout = TankLayout(
+            density=self.ballast_density,
+            compartment_size=self.compartment_size,
+            bulkhead_wall=self.bulkhead_wall,
+        )
+        if not layout.holds_water:
+            return ()
         holes = united(solid(hollow(m, -m.wall)) for m in self.members if m.hole)
         return tuple(
             TankSpace.of(m.name, layout, solid(m.interior) - holes, m.frame[2], m.bulkhead_heading)
@@ -492,6 +526,16 @@ class Hull:
             )
         level = scipy.optimize.brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
         return level, filled(level)
+
+
+def _nearest(members: Sequence[Member], point: NDArray) -> Member:
+    """Return the member whose axis passes closest to a point (3,) [m]."""
+
+    def distance(member: Member) -> float:
+        along = np.clip(member.frame[2] @ (point - member.start) / member.length, 0.0, 1.0)
+        return float(np.linalg.norm(point - member.points(along)))
+
+    return min(members, key=distance)
 
 
 def _corners(member: Member) -> NDArray:

@@ -242,7 +242,7 @@ class JoinedHull(Hull):
     @property
     def lightship(self) -> NDArray:
         """Mass moments (4, 4) of the hull without ballast."""
-        return self.steel.sum(axis=0) + self.outfit
+        return super().lightship + self.outfit
 
     @cached_property
     def tanks(self) -> tuple[TankSpace, ...]:

@@ -14,14 +14,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 import scipy
 from numpy.typing import NDArray
 
 from model.conventions import about_axis
-from model.sizing.solids import below, triangles, volume_moments
+from model.sizing.solids import WELD, area_moments, below, triangles, volume_moments
 
 if TYPE_CHECKING:
     from manifold3d import Manifold
@@ -35,6 +35,13 @@ _SOUNDINGS, _LAYERS = 24, 240  # of a compartment: levels that are computed, and
 _TRIM_PENALTY = 1e3  # the cost of an unbalanced moment, far above that of raising any ballast
 _TIE_BREAK = 0.01  # m of elevation per metre of distance in plan, and per filled fraction
 _UP = np.array([0.0, 0.0, 1.0])
+
+
+class _Planes(NamedTuple):
+    """Positions [m] along a unit normal (3,): the two ends of a tank, and bulkheads between."""
+
+    normal: NDArray
+    positions: NDArray
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,6 +60,8 @@ class TankLayout:
         Whether it is filled from its beginning along the axis, and not from the bottom.
     compartment_size : float
         Largest length and width of its compartments, if it holds water [m].
+    bulkhead_wall : float, optional
+        Mean thickness of the bulkheads between them [m]; by default that of the member's wall.
     """
 
     span: tuple[float, float] = (0.0, 1.0)
@@ -61,6 +70,7 @@ class TankLayout:
     fill: float | None = None
     along_axis: bool = False
     compartment_size: float = COMPARTMENT_SIZE
+    bulkhead_wall: float | None = None
 
     @property
     def is_variable(self) -> bool:
@@ -240,12 +250,16 @@ class Compartment:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TankSpace:
-    """The compartments of a tank in a member, whose `axis` (3,) is a unit vector."""
+    """The compartments of a tank in a member, whose `axis` (3,) is a unit vector.
+
+    `bulkheads` has the area moments ∫ p pᵀ dA (4, 4) of each face between two compartments.
+    """
 
     member: str
     layout: TankLayout
     axis: NDArray
     compartments: tuple[Compartment, ...]
+    bulkheads: tuple[NDArray, ...] = ()
 
     @classmethod
     def of(
@@ -258,13 +272,13 @@ class TankSpace:
         ValueError
             The tank would have too many compartments.
         """
-        if layout.holds_water:
-            parts = _divided(member, space, heading, layout.compartment_size)
-            compartments = [Compartment.of(part, layout.density, _UP) for part in parts]
-        else:
-            direction = axis if layout.along_axis else _UP
-            compartments = [Compartment.of(space, layout.density, direction)]
-        return cls(member=member, layout=layout, axis=axis, compartments=tuple(compartments))
+        if not layout.holds_water:
+            whole = Compartment.of(space, layout.density, axis if layout.along_axis else _UP)
+            return cls(member=member, layout=layout, axis=axis, compartments=(whole,))
+        grid = _grid(member, space, heading, layout.compartment_size)
+        parts = tuple(Compartment.of(part, layout.density, _UP) for part in _divided(space, grid))
+        faces = tuple(area_moments(face) for part in parts for face in _far_faces(part, grid))
+        return cls(member=member, layout=layout, axis=axis, compartments=parts, bulkheads=faces)
 
     @property
     def capacities(self) -> NDArray:
@@ -348,8 +362,8 @@ def _in_plan(point: NDArray) -> tuple[float, float]:
     return x, y
 
 
-def _divided(member: str, space: Manifold, heading: float, size: float) -> list[Manifold]:
-    """Return the parts of a space between evenly spaced bulkheads, at most a size [m] apart."""
+def _grid(member: str, space: Manifold, heading: float, size: float) -> list[_Planes]:
+    """Return the planes of evenly spaced bulkheads in a space, at most a size [m] apart."""
     directions = about_axis(heading, 2).T[:2]  # along the heading, and across it
     extents = triangles(space).reshape(-1, 3) @ directions.T
     counts = np.ceil(np.ptp(extents, axis=0) / size - 1e-6)
@@ -358,17 +372,37 @@ def _divided(member: str, space: Manifold, heading: float, size: float) -> list[
             f"member {member!r}: its tank would have {counts.prod():.0f} compartments of"
             f" {size:g} m, and the limit is {_MOST_COMPARTMENTS}; give a larger compartment_size"
         )
+    return [
+        _Planes(direction, np.linspace(extent.min(), extent.max(), int(count) + 1))
+        for direction, extent, count in zip(directions, extents.T, counts, strict=True)
+        if count > 1
+    ]
+
+
+def _divided(space: Manifold, grid: Sequence[_Planes]) -> list[Manifold]:
+    """Return the parts of a space between the planes of a grid."""
     parts = space.decompose()
-    for direction, extent, count in zip(directions, extents.T, counts, strict=True):
-        if count > 1:
-            bulkheads = np.linspace(extent.min(), extent.max(), int(count) + 1)
-            parts = [
-                below(below(part, last, direction), -first, -direction)
-                for part in parts
-                for first, last in pairwise(bulkheads)
-            ]
+    for normal, positions in grid:
+        parts = [
+            below(below(part, last, normal), -first, -normal)
+            for part in parts
+            for first, last in pairwise(positions)
+        ]
     pieces = (piece for part in parts for piece in part.decompose())
     return [piece for piece in pieces if piece.volume() > LEAST_VOLUME]
+
+
+def _far_faces(compartment: Compartment, grid: Sequence[_Planes]) -> Iterator[NDArray]:
+    """Yield the bulkheads (triangles, 3, 3) that end a compartment along each normal of a grid.
+
+    The bulkheads at its near ends are the far ones of its neighbours, so each counts once.
+    """
+    for normal, positions in grid:
+        along = compartment.surface @ normal
+        if np.abs(positions[1:-1] - along.max()).min() < WELD:
+            face = compartment.surface[along.min(axis=1) > along.max() - WELD]
+            if len(face):
+                yield face
 
 
 def filled_tanks(tanks: Sequence[TankSpace], mass: float, moment: NDArray) -> Ballast:

@@ -37,7 +37,14 @@ from fowtio.study.schemas.schema import (
     entry,
     read_by_schema,
 )
-from fowtio.study.study_file import ANCHORS, DIRECTIONS, SETTINGS, DesignLimits, Options
+from fowtio.study.study_file import (
+    ANCHORS,
+    DESIGN_BASIS,
+    DIRECTIONS,
+    SETTINGS,
+    DesignLimits,
+    Options,
+)
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, Settings
@@ -96,6 +103,7 @@ _SITE = Kind(expected="a site file, or the name of one that comes with fowtio", 
 _TURBINE = Kind(expected=f"{', '.join(TURBINES)} or a deck (.fst)", read=_read_turbine)
 _DEFAULT_PRICES = "tuscany"  # the cost file that has them
 _ONLY_SPACE = "designs"
+_BASIS_OF_THESIS = {"design_current": 0.0, "air_gap_limit": 0.0}  # for parametric semisubmersibles
 _FINE_STEPS = 200  # at least, over the range of a variable without a Spacing
 _LIMIT = Kind(expected="a number, reference, reference*0.98, or STAGE*1.15", read=_read_limit)
 _WIND_STEP, _HEIGHTS, _MIN_PROBABILITY = 3.0, (0.0, 1.0, 2.0, 3.5, 20.0), 1e-3
@@ -221,6 +229,8 @@ class OptimisationStudy:
         Variables by the name of the space.
     options : dict
         Second-order wave forces, by the keys of a study file.
+    stated_basis : dict
+        The further entries of a study's design basis that the file states, by their keys.
     section : tuple or None
         Diameter and wall thickness of the tower base [m]; None: by mass and stiffness of the tower.
     """
@@ -281,6 +291,7 @@ class OptimisationStudy:
         REQUIRED_MARGIN,
     )
     limits: DesignLimits
+    stated_basis: dict[str, float]
     database: Path | None = entry("Database", FILE, "database of hydrodynamic coefficients", None)
     dimensions: dict[str, tuple[float | None, str]]
     reference: tuple[float | None, float | None]
@@ -320,11 +331,12 @@ class OptimisationStudy:
 
     @property
     def design_basis(self) -> dict[str, Any]:
-        """The directions of a hull file, and the other entries that differ from their defaults."""
+        """The entries that are stated or differ from their defaults, and a hull's directions."""
         names = "years", "detail", "environment", "frequency_margin"
         values = {name: getattr(self, name) for name in names}
         changed = {name: v for name, v in values.items() if v != getattr(OptimisationStudy, name)}
-        return changed | ({"directions": self.directions} if self.hull else {})
+        of_kind = {"directions": self.directions} if self.hull else _BASIS_OF_THESIS
+        return changed | of_kind | self.stated_basis
 
     @property
     def fatigue_cases(self) -> tuple[LoadCase, ...]:
@@ -340,10 +352,13 @@ _OPTIONS = tuple(v for v in entries(Options) if v.key in ("wave_drift", "surface
 SEARCH_SETTINGS = tuple(value for value in SETTINGS if not value.key.startswith("frequenc"))
 _MOTION_LIMITS = tuple(v for v in entries(DesignLimits) if v.key != "broken_offset_limit")
 _LIMIT_OF = {limit.key.replace("_limit", "_utilisation"): limit for limit in _MOTION_LIMITS}
+_BASIS_NAMES = "AirGapLimit OverspeedLimit DesignCurrent AnchorFactor MemberSCF MemberStrength"
+_BASIS = tuple(value for value in DESIGN_BASIS if value.name in _BASIS_NAMES.split())
 _FURTHER = (
     Value("WaterDepth", "depth", LENGTH, "DEFAULT: that of anchors, site, cost or hull file", None),
     Value("Anchors", "anchors", choice(ANCHORS), "DEFAULT: the kind in the cost file", None),
     *_MOTION_LIMITS,
+    *_BASIS,
     *_OPTIONS,
     *(value for value in SEARCH_SETTINGS if value.key != "del_method"),
     Value(
@@ -478,6 +493,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         **_dependent_defaults(contents, own_cases, cases),
         cost=_cost_file(contents),
         limits=DesignLimits(**{limit.key: contents[limit.key] for limit in _MOTION_LIMITS}),
+        stated_basis={v.key: contents[v.key] for v in _BASIS if contents[v.key] is not None},
         dimensions=dimensions,
         settings=_search_settings(contents),
         options=_model_options(contents),

@@ -8,12 +8,13 @@ References
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from math import isfinite
 from typing import Any
 
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.settings import MooringSettings, unless_stated
 from fowtio.study.line_strength import require_positive
-from fowtio.study.study_file import DESIGN_BASIS, MAX_STRENGTH, Study
+from fowtio.study.study_file import DESIGN_BASIS, MAX_OVERSPEED, MAX_STRENGTH, Study
 from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.sn_curves import sn_curve
@@ -26,7 +27,10 @@ _POSITIVE = (
     *("design_factor", "concentration", "tower_strength"),
     *("member_concentration", "member_strength"),
 )
-_REQUIREMENTS = "years", "frequency_margin", "tower_strength", "member_strength"
+_REQUIREMENTS = (
+    *("years", "frequency_margin", "air_gap_limit", "overspeed_limit"),
+    *("tower_strength", "member_strength"),
+)
 
 
 @explains_mistakes()
@@ -39,9 +43,15 @@ class FatigueSettings(MooringSettings):
 
     Attributes
     ----------
-    offset_limit, heel_limit, acceleration_limit, air_gap_limit, broken_offset_limit : float or None
-        Limits of the design verdict [m, rad, m/s², m, m]. The air gap below a study's AirGapPoints
-        has the limit 0 by default.
+    offset_limit, heel_limit, acceleration_limit, broken_offset_limit : float or None
+        Limits of the design verdict [m, rad, m/s², m].
+    air_gap_limit : float
+        Smallest air gap below a study's AirGapPoints [m]. A negative one allows crests above them.
+    overspeed_limit : float or None
+        Largest rotor speed in power production, over the rated speed; None: that at which the
+        controller shuts down.
+    design_current : float
+        Surface current [m/s] of the design load cases to which no site, row or deck gives one.
     frequency_margin : float
         Required margin of the tower modes to 1P and blade passing, as a fraction; 0 is no limit.
     detail, environment : str
@@ -82,6 +92,8 @@ class FatigueSettings(MooringSettings):
         Partial safety factors on mean and dynamic tension, intact and with a broken line.
     capacity_factor : float
         Characteristic strength of a line over its minimum breaking load.
+    anchor_factor : float
+        Material factor of the anchors: their required capacity over their design tension.
     anchors : {"drag", "pile"} or None
         The kind of the anchors. Drag anchors fail if a line pulls them upwards.
     directions : {"worst", "given"} or None
@@ -98,6 +110,8 @@ class FatigueSettings(MooringSettings):
     """
 
     frequency_margin: float = unless_stated(REQUIRED_MARGIN)
+    air_gap_limit: float = unless_stated(1.5)
+    overspeed_limit: float | None = None
     detail: str = unless_stated("D")
     environment: str = unless_stated("air")
     design_factor: float = unless_stated(3.0)
@@ -118,6 +132,13 @@ class FatigueSettings(MooringSettings):
         for label, value in (("tolerance", self.tolerance), ("margin", self.frequency_margin)):
             if not 0 <= value < 1:
                 raise ModelError(f"the {label} is {100 * value:g} %, expected 0 to 100 %")
+        if not isfinite(self.air_gap_limit):
+            raise ModelError(f"the air gap limit is {self.air_gap_limit}; it must be a number")
+        if self.overspeed_limit is not None and not 1 < self.overspeed_limit <= MAX_OVERSPEED:
+            raise ModelError(
+                f"the overspeed limit is {self.overspeed_limit:g}; give it as a multiple of the"
+                f" rated speed, above 1 and up to {MAX_OVERSPEED:g}"
+            )
         require_positive("life", self.years)
         for name in _POSITIVE:
             require_positive(name, getattr(self, name))

@@ -7,13 +7,7 @@ from collections.abc import Iterator, Sequence
 import numpy as np
 
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.lifetime.moorings.checks import (
-    INTACT,
-    AnchorLoad,
-    LineLoad,
-    MooringChecks,
-    worst_by_line,
-)
+from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks, worst_by_line
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import SOURCES, MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
@@ -27,6 +21,7 @@ _FACTORS = {
     "capacity_factor": "Characteristic strength over MBL",
     "mooring_factor": "Design fatigue factor of chain and wire without their own",
     "rope_factor": "Design fatigue factor of fibre ropes without their own",
+    "anchor_factor": "Material factor of the anchors",
 }
 
 
@@ -83,13 +78,15 @@ def broken_table(checks: MooringChecks) -> Table:
     )
 
 
-def anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
-    """Return the design loads of the anchors."""
+def anchor_table(checks: MooringChecks) -> Table:
+    """Return the design loads of the anchors, and the capacities that they need."""
+    anchors, factor = checks.anchors, checks.settings.anchor_factor
     cells: dict[str, list] = {
         "Anchor": [a.anchor for a in anchors],
         "Line": [a.line for a in anchors],
         "Condition": [INTACT if a.intact else "one line broken" for a in anchors],
         "Design tension [kN:.0f]": [a.tension / 1e3 for a in anchors],
+        "Required capacity [kN:.0f]": [factor * a.tension / 1e3 for a in anchors],
         "Horizontal [kN:.0f]": [a.horizontal / 1e3 for a in anchors],
         "Vertical [kN:.0f]": [a.vertical / 1e3 for a in anchors],
         "Angle [deg:.1f]": [np.degrees(a.angle) for a in anchors],
@@ -99,7 +96,8 @@ def anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
     note = (
         "Loads at the seabed with the factors of the line; each is the largest of all load cases. "
         "The angle is that of the static line at the extreme offset. Drag-embedment anchors do not "
-        "resist uplift. The holding capacity is not checked."
+        f"resist uplift. The required capacity includes the material factor of {factor:g}; whether "
+        "the soil provides it is not checked."
     )
     if any("." in anchor.anchor for anchor in anchors):
         note += " Anchor n.k is the k-th instance of node n, which the MAP++ file repeats."
@@ -160,7 +158,9 @@ def check_data(checks: MooringChecks) -> dict:
             for name, extremes, load in _failures(checks)
         ],
         "anchors": [
-            {key: getattr(anchor, key) for key in keys} | {"load_case": anchor.case.name}
+            {key: getattr(anchor, key) for key in keys}
+            | {"required_capacity": checks.settings.anchor_factor * anchor.tension}
+            | {"load_case": anchor.case.name}
             for anchor in checks.anchors
         ],
         "ropes": [

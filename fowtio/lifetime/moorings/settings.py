@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields
-from math import isfinite
 from pathlib import Path
 from typing import Any
 
@@ -14,9 +13,10 @@ from fowtio.progress import log
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
 from fowtio.study.schemas.schema import Schema, TableSchema, entries
 from fowtio.study.schemas.table_file import NamedColumns, named_columns
-from fowtio.study.study_file import ANCHORS, DIRECTIONS, DesignLimits
+from fowtio.study.study_file import ANCHORS, DIRECTIONS, MAX_CURRENT, DesignLimits
 
 BROKEN_LINES = ("none", "governing", "all")
+ASSUMPTION, GIVEN = "our assumption", "given by the user"
 _CLASS_1 = "DNV-ST-0119, consequence class 1"
 SOURCES = {
     "uls_factors": _CLASS_1,
@@ -24,9 +24,12 @@ SOURCES = {
     "capacity_factor": "DNV-ST-0119 and DNV-OS-E301",
     "mooring_factor": _CLASS_1,
     "rope_factor": "DNV-OS-E301",
+    "anchor_factor": ASSUMPTION,
 }
 """Of the default factors."""
 ULS_FACTORS = (1.3, 1.75)
+DESIGN_CURRENT = 0.5
+"""The surface current [m/s] for which moorings are proposed and judged, if nobody states one."""
 
 
 def unless_stated(default: Any) -> Any:
@@ -47,6 +50,8 @@ class MooringSettings(DesignLimits):
     capacity_factor: float = unless_stated(0.95)
     mooring_factor: float = unless_stated(5.0)
     rope_factor: float = unless_stated(60.0)
+    anchor_factor: float = unless_stated(1.3)
+    design_current: float = unless_stated(DESIGN_CURRENT)
     anchors: str | None = None
     directions: str | None = None
     broken_lines: str = "none"
@@ -62,13 +67,13 @@ class MooringSettings(DesignLimits):
         for name, value in {**defaults, "_filled": {**self._filled, **defaults}}.items():
             object.__setattr__(self, name, value)  # the dataclass is frozen
 
-        factor_names = "capacity_factor", "mooring_factor", "rope_factor"
-        # A negative limit of the air gap allows crests above the deck.
-        limits = (name for name in self.given_limits if name != "air_gap_limit")
-        for name in (*factor_names, "mooring_diameter", *limits):
+        factor_names = "capacity_factor", "mooring_factor", "rope_factor", "anchor_factor"
+        for name in (*factor_names, "mooring_diameter", *self.given_limits):
             require_positive(name, getattr(self, name))
-        if not isfinite(self.air_gap_limit or 0.0):
-            raise ModelError(f"the air gap limit is {self.air_gap_limit}; it must be a number")
+        if not 0 <= self.design_current <= MAX_CURRENT:
+            raise ModelError(
+                f"the design current is {self.design_current:g} m/s; expected 0 to {MAX_CURRENT:g}"
+            )
         for name in ("uls_factors", "als_factors"):
             factors = tuple(getattr(self, name))
             object.__setattr__(self, name, factors)
@@ -95,8 +100,8 @@ class MooringSettings(DesignLimits):
         return getattr(self, name) != self._filled.get(name)
 
     def source(self, name: str) -> str:
-        """Return where the value of a factor comes from."""
-        return "given by the user" if self.is_stated(name) else SOURCES[name]
+        """Return where the value of an entry of the design basis comes from."""
+        return GIVEN if self.is_stated(name) else SOURCES.get(name, ASSUMPTION)
 
 
 _STRENGTH_COLUMNS = {column.name.lower(): column for column in entries(LineSpecification)}

@@ -7,20 +7,24 @@ from dataclasses import replace
 
 import numpy as np
 
+from fowtio.analysis.model import Model
+from fowtio.analysis.resonance import controlled_speeds
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import stress_utilisations
-from fowtio.lifetime.load_cases import for_extremes
+from fowtio.lifetime.load_cases import for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.sections import tower_resultants
 from fowtio.lifetime.verdict.deficits import DEFICITS, Deficit
+from fowtio.results.checks.results import shutdown_speed
 from model.catalogue import Location, definition
 from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT, components
 from model.loads.statistics import Statistics
 from model.mooring.system import tension_names
 
 TOWER_STRESS, LINE_TENSION, AIR_GAP = "Tower stress", "Line tension", "Air gap"
+OVERSPEED, ROTOR_SPEED = "Overspeed", "RotSpeed"
 MOTIONS = {"Offset": OFFSET, "Heel": HEEL, "Nacelle acceleration": NACELLE_ACCELERATION}
 
 
@@ -38,8 +42,11 @@ def utilisations(
     points = enumerate(model.options.extras.air_gap_points, start=1)
     heights = {f"RelElev{k}": height for k, (_, _, height) in points if height > 0}
     if heights:
-        needed = statistics.select(list(heights)).maximum + (settings.air_gap_limit or 0.0)
+        needed = statistics.select(list(heights)).maximum + settings.air_gap_limit
         found[AIR_GAP] = (needed / list(heights.values())).max(axis=1)
+
+    if (ratios := overspeeds(loads)) is not None:
+        found[OVERSPEED] = ratios / overspeed_limit(model, settings)
 
     if strengths and model.mooring:
         ends = np.reshape(tension_names(len(model.mooring.line_names)), (2, -1))
@@ -55,6 +62,26 @@ def utilisations(
         design = design_tension(tensions.mean, tensions.maximum, factors[..., None])
         found[LINE_TENSION] = (design / list(capacity.values())).max(axis=1)
     return found
+
+
+def overspeeds(loads: LoadTable) -> np.ndarray | None:
+    """Return the expected maximum rotor speed over the rated speed (load cases,).
+
+    Only power production counts, so it is zero at rest, and in a shutdown, where the protection has
+    already acted. The result is None unless a pitch controller runs the rotor in any load case.
+    """
+    model, operates = loads.model, np.array(list(map(produces_power, loads.cases)))
+    is_controlled = model.closed_loop and controlled_speeds(model)
+    if not (is_controlled and operates.any() and ROTOR_SPEED in loads.statistics.names):
+        return None
+    _, rated = controlled_speeds(model)
+    return np.where(operates, loads.statistics.select([ROTOR_SPEED]).maximum[:, 0] / rated, 0.0)
+
+
+def overspeed_limit(model: Model, settings: FatigueSettings) -> float:
+    """Return the limit of the `overspeeds`. Above it the turbine stops, but the model does not."""
+    _, rated = controlled_speeds(model)
+    return settings.overspeed_limit or shutdown_speed(model, rated) / rated
 
 
 def at_worst(loads: LoadTable) -> LoadTable:

@@ -17,13 +17,23 @@ from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, is_steel_tube
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
 from fowtio.lifetime.sections import tower_resultants
 from fowtio.lifetime.verdict.advice import higher_deck, larger_by, thicker_line, thicker_walls
-from fowtio.lifetime.verdict.bounds import AIR_GAP, LINE_TENSION, MOTIONS, TOWER_STRESS
+from fowtio.lifetime.verdict.bounds import (
+    AIR_GAP,
+    LINE_TENSION,
+    MOTIONS,
+    OVERSPEED,
+    ROTOR_SPEED,
+    TOWER_STRESS,
+    overspeed_limit,
+    overspeeds,
+)
 from fowtio.lifetime.verdict.deficits import OPENFAST, LowerBounds
 from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.lifetime.verdict.stability import why_unchecked
@@ -149,7 +159,8 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         where=f"at {model.tower.top_height + model.accelerometer[2]:.1f} m",
     )
     yield _motion(study, acceleration, nacelle_doubt)
-    yield _bounded(study, _air_gap(limits.air_gap_limit, loads, doubt), "RelElev1")
+    yield _bounded(study, _air_gap(limits, loads, doubt), "RelElev1")
+    yield from _overspeed(study, doubt)
     yield _intact_stability(study)
     yield frequency_criterion(loads, limits.frequency_margin)
 
@@ -276,8 +287,8 @@ def verdict_table(criteria: Collection[Criterion], label: Callable[[LoadCase], s
         "Verdict": [row.remark for row in criteria],
     }
     note = (
-        "Lives, stresses and tensions include their safety factors. Buckling and flanges of the"
-        " tower are not checked. ▲: the criterion cannot be judged."
+        "Lives, stresses and tensions include their safety factors. ▲: the criterion cannot be"
+        " judged."
     )
     return replace(table_of("criteria", "Design verdict", cells, note), whole=True)
 
@@ -583,16 +594,16 @@ def _motion(study: LifetimeLoads, row: Criterion, doubt: str) -> Criterion:
     return _bounded(study, row, channel)
 
 
-def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
+def _air_gap(settings: FatigueSettings, loads: LoadTable, doubt: str) -> Criterion:
     """Compare the smallest gap between a point and the expected highest crest with its limit.
 
     The utilisation is the part of the point's height that the crest and the limit take. `doubt` is
-    a reason why the criterion cannot pass, or empty. By default, no point may be submerged.
+    a reason why the criterion cannot pass, or empty.
     """
     points = loads.model.options.extras.air_gap_points
-    if limit is None and not any(height > 0 for _, _, height in points):
+    if not settings.is_stated("air_gap_limit") and not any(height > 0 for _, _, height in points):
         return Criterion(name=AIR_GAP, unit="m", doubt=NO_LIMIT)
-    limit = limit or 0.0
+    limit = settings.air_gap_limit
     row = Criterion(name=AIR_GAP, unit="m", limit=limit, doubt=doubt)
     gaps = []
     for k, (x, y, height) in enumerate(points, start=1):
@@ -609,6 +620,24 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
             gaps.append(_advised(gap, partial(higher_deck, height)))
     unknown = replace(row, doubt=row.doubt or "no point above water")
     return min(gaps, key=lambda gap: gap.value or 0.0, default=unknown)
+
+
+def _overspeed(study: LifetimeLoads, doubt: str) -> Iterator[Criterion]:
+    """Yield the criterion of the highest rotor speed, if a pitch controller runs the rotor.
+
+    `doubt` is a reason why the criterion cannot pass, or empty.
+    """
+    loads = study.loads
+    if (ratios := overspeeds(loads)) is None:
+        return
+    limit = overspeed_limit(loads.model, study.settings)
+    row = Criterion(name=OVERSPEED, limit=limit, where="over rated speed", doubt=doubt)
+    row = _below(row, float(ratios.max()), loads.cases[ratios.argmax()])
+    advice = (
+        "The turbine would shut down. Run fowtio tune on a study with this load case, or give the"
+        " OverspeedLimit of your turbine."
+    )
+    yield _bounded(study, _advised(row, lambda _: advice), ROTOR_SPEED)
 
 
 def _intact_stability(study: LifetimeLoads) -> Criterion:

@@ -10,13 +10,14 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert, similar, with_count, worst_of
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.basis import listed_cases
+from fowtio.lifetime.verdict.bounds import overspeeds
 from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.study_file import DESIGN_BASIS
 
 _FACTORS = (
     *("design_factor", "mooring_factor", "rope_factor", "concentration"),
-    *("member_concentration", "uls_factors", "als_factors"),
+    *("member_concentration", "uls_factors", "als_factors", "anchor_factor"),
 )
 
 
@@ -36,6 +37,8 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
     their shares of the damage sum to less than a tenth.
     """
     case_alerts = _case_alerts(study)
+    if overspeeds(study.loads) is not None:  # the verdict judges them
+        case_alerts = [alert for alert in case_alerts if alert.code != "overspeed"]
     governing = governing_cases(study)
     minor_damage_shares = _minor_damage_shares(study, governing)
 

@@ -25,6 +25,7 @@ from fowtio.lifetime.moorings import report as moorings
 from fowtio.lifetime.verdict import tables
 from fowtio.lifetime.verdict.by_wind_speed import WindStatistics
 from fowtio.lifetime.verdict.criteria import Criterion, verdict_table
+from fowtio.lifetime.verdict.design_basis import design_basis
 from fowtio.lifetime.verdict.governing import governing_cases
 from fowtio.lifetime.verdict.plan import (
     DesignCaseStatus,
@@ -126,7 +127,14 @@ def fatigue_document(study: FatigueStudy) -> Document:
             origin=f"Study {source.path.name}, {count_text}{site}",
             commission=source.commission,
             verdicts=[study.verdict],
-            tables=[scope, sheets["Verdict"], advice, Figures(["system"]), periods],
+            tables=[
+                scope,
+                sheets["Verdict"],
+                advice,
+                sheets["Design basis"],
+                Figures(["system"]),
+                periods,
+            ],
             one_page=True,
             for_client=True,
         ),
@@ -136,6 +144,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
             advice,
+            design_basis(study).summary,
             " ".join(filter(None, [directions, *added, correction])),
             _main_loads(study, sheets["Design loads"]),
         ],
@@ -268,6 +277,7 @@ def _listed_cases(study: FatigueStudy) -> Table:
 
 def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
     """Return all results of a lifetime as JSON data; `_UNITS` gives their units."""
+    basis = design_basis(study)
     optional: dict = {}
     if study.strengths:
         optional["moorings"] = _moorings(study)
@@ -285,6 +295,8 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         "site": study.site.path if study.site else None,
         "settings": study.loads.settings,
         "design_basis": study.settings.design_basis,
+        "basis_values": [row._asdict() for row in basis.values],
+        "not_checked": basis.unchecked,
         "life_years": study.tower.years,
         "equivalent_cycles": study.seconds.sum(),
         "design_factor": study.settings.design_factor,
@@ -493,6 +505,7 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     """Return the tables of a study by the name of their sheet; `assumed` goes into "Notes"."""
     sheets = {
         "Verdict": verdict_table(study.criteria.values(), load_case_label),
+        "Design basis": design_basis(study).table,
         "Natural periods": tables.period_table(study.operating_point),
         "DLCs": coverage_table(_coverage(study)),
         "Design loads": tables.design_table(
@@ -518,7 +531,7 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     if study.hindcast is not None:
         sheets |= hindcast_tables(study.hindcast)
     if study.moorings is not None:
-        sheets["Anchors"] = moorings.anchor_table(study.moorings.anchors)
+        sheets["Anchors"] = moorings.anchor_table(study.moorings)
         if study.moorings.damaged:
             sheets["Broken line"] = moorings.broken_table(study.moorings)
     if study.ultimate is not None:

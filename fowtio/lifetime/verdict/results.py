@@ -190,6 +190,11 @@ class LifetimeLoads:
         anchors = self.moorings.anchors if self.moorings else ()
         return max((anchor.tension for anchor in anchors), default=0.0)
 
+    @property
+    def anchor_capacity(self) -> float:
+        """The capacity [N] that the anchors need: design tension times material factor."""
+        return self.settings.anchor_factor * self.anchor_tension
+
     @cached_property
     def stability(self) -> IntactStability | None:
         """The righting and heeling moments; None for tension legs, or without a hull file."""

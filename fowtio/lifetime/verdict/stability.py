@@ -70,7 +70,7 @@ def compartment_note(hull: Hull, ballast: Ballast) -> str:
     return (
         f"the water ballast lies in {with_count(count, 'compartment')} of at most {size:g} m by"
         f" {size:g} m (compartment_size), with a free surface in {len(ballast.slack)} of them; the"
-        " steel of their bulkheads must be included in the walls"
+        f" bulkheads between them weigh {hull.bulkheads[:, 3, 3].sum() / 1e3:.0f} t (bulkhead_wall)"
     )
 
 

@@ -14,6 +14,7 @@ from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
+from fowtio.lifetime.current import with_design_current
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.directions import Directions, directions_of
 from fowtio.lifetime.extremes.design_loads import design_loads
@@ -198,11 +199,13 @@ def fatigue_study(
         work=work,
     )
     if isinstance(cases, Hindcast):
+        storms = with_design_current(cases.design_cases, model, site, settings)
+        cases = replace(cases, design_cases=tuple(storms))
         loads, interpolation, hindcast = hindcast_loads(sampler, cases, settings, return_period)
         alerts = (*cases.alerts, *hindcast.alerts)
     else:
         loads, directions, interpolation, alerts = _analyse(
-            sampler, site, cases, return_period, settings.directions
+            sampler, site, cases, return_period, settings
         )
     alerts += interpolation.alerts if interpolation else ()
     _, wind_range_alerts = within_turbine_data(model, loads.all_cases)
@@ -283,7 +286,7 @@ def with_design_channels(model: Model, settings: FatigueSettings) -> Model:
     """Return the model with the further output channels that the design checks need.
 
     They are all components of the section loads, the moments along the tower, the anchor tensions,
-    and the air gap if it has a limit.
+    and the air gap if the user states its limit.
     """
     extras = replace(
         model.options.extras,
@@ -292,7 +295,7 @@ def with_design_channels(model: Model, settings: FatigueSettings) -> Model:
         anchor_tensions=True,
     )
     # The tower base stands for the deck of the platform, unless it is the top of a tower in SubDyn.
-    has_limit = settings.air_gap_limit is not None
+    has_limit = settings.is_stated("air_gap_limit")
     if has_limit and not extras.air_gap_points and not model.tower_in_subdyn:
         x, y, _ = model.reference_point.tolist()
         extras = replace(extras, air_gap_points=((x, y, model.tower.base_height),))
@@ -313,7 +316,7 @@ def _analyse(
     site: Site | None,
     cases: Sequence[LoadCase] | None,
     return_period: float,
-    wanted_directions: str | None,
+    basis: FatigueSettings,
 ) -> tuple[LoadTable, Directions, Interpolation | None, tuple[Alert, ...]]:
     """Solve the given load cases, or else those of the site.
 
@@ -333,6 +336,7 @@ def _analyse(
     if not cases or not any(case.hours or case.safety for case in cases):
         where = f"{source.study.path}: " if source else ""
         raise ModelError(f"{where}no load cases; name a site or a table of load cases")
+    cases = with_design_current(cases, model, site, basis)
 
     # The bins of a site are never interpolated, because its long-term extremes need them all.
     # They are recognised by their DLC labels, also after they were written to a table.
@@ -342,7 +346,7 @@ def _analyse(
         if sampler.tolerance and not of_site and is_long(cases):
             table, interpolation = table_loads(replace(sampler, settings=settings), cases)
             return table, Directions(), interpolation, alerts
-        directions = directions_of(model, site, cases, wanted_directions)
+        directions = directions_of(model, site, cases, basis.directions)
         table = load_table(
             model.trimmed_for(directions.main),
             directions.in_main(cases),

@@ -175,18 +175,20 @@ def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 _SHUTDOWN = 1.2
-"""Of the rated speed, as SD_MaxGenSpd in ROSCO's file of the MHK RM1 turbine."""
+"""Of the rated speed, as ROSCO's toolbox sets SD_MaxGenSpd (DISCON_dict in utilities.py)."""
 
 
-def shutdown_speed(model: Model, rated: float) -> float:
-    """Return the rotor speed [rad/s] at which a turbine with a rated speed [rad/s] shuts down.
-
-    It is that of the controller's input file (DISCON), if this has one.
-    """
+def stated_shutdown_speed(model: Model) -> float | None:
+    """Return the rotor speed [rad/s] of a shutdown in the controller's input file (DISCON)."""
     source = source_of(model)
     servodyn = source.deck.servodyn if source and source.deck else None
     discon = servodyn.discon if servodyn else None
-    return discon.shutdown_speed if discon and discon.shutdown_speed else _SHUTDOWN * rated
+    return discon.shutdown_speed if discon else None
+
+
+def shutdown_speed(model: Model, rated: float) -> float:
+    """Return the rotor speed [rad/s] at which a turbine with a rated speed [rad/s] shuts down."""
+    return stated_shutdown_speed(model) or _SHUTDOWN * rated
 
 
 @check("loads", "overspeed", "Check the gains and the floating feedback of the controller.")
@@ -203,7 +205,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if highest > limit:
         rpm = 30 / np.pi
         origin = "according to the controller's file"
-        if limit == _SHUTDOWN * rated:
+        if not stated_shutdown_speed(model):
             origin = f"which is taken as {_SHUTDOWN:g} times the rated speed"
         yield Finding(
             "shutdown",
