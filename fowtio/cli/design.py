@@ -115,7 +115,7 @@ def optimise_command(
 @app.command(
     cls=in_groups(
         {
-            "Search": "search margin overspeed wind_speeds case cut_out",
+            "Search": "search margin overspeed site wind_speeds case cut_out",
             "Given gains": "omega zeta zeta_cut_out feedback corner",
         }
     ),
@@ -140,7 +140,12 @@ def tune(
         float | None, option("and its F_FlCornerFreq [rad/s]; default: of the platform pitch")
     ] = None,
     margin: Annotated[float, option("required modulus margin")] = 0.1,
-    overspeed: Annotated[float, option("limit of the rotor speed, over the rated speed")] = 1.2,
+    overspeed: Annotated[
+        float | None, option("limit of rotor speed over rated speed; default: that of the verdict")
+    ] = None,
+    site: Annotated[
+        str | None, option("site in whose DLC 1.3 and 1.6 the rotor speed is limited too")
+    ] = None,
     wind_speeds: Annotated[
         str | None, option("of the margins [m/s], such as 13:25:2; default: six above rated")
     ] = None,
@@ -162,6 +167,7 @@ def tune(
     """
     from fowtio.design.tuning.report import tuning_document
     from fowtio.design.tuning.tune import tune as tune_model
+    from fowtio.lifetime.site import load_site
     from fowtio.report.folder import write_document
     from fowtio.results.study_results import build
 
@@ -175,6 +181,7 @@ def tune(
         search=search,
         margin=margin,
         overspeed=overspeed,
+        site=None if site is None else load_site(site),
         wind_speeds=number_list(wind_speeds),
         cases=case or (),
         cut_out=cut_out,

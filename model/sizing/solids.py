@@ -79,16 +79,6 @@ def volume_moments(body: Manifold) -> NDArray:
     return (weights[:, None, None] * terms).reshape(-1, 4).T @ terms.reshape(-1, 4)
 
 
-def area_moments(surface: NDArray) -> NDArray:
-    """Return the moments ∫ p pᵀ dA (4, 4) of a surface (triangles, 3, 3), with p = (x, y, z, 1)."""
-    edges = surface[:, 1:] - surface[:, :1]
-    areas = np.linalg.norm(np.cross(edges[:, 0], edges[:, 1]), axis=1) / 2
-    # The midpoints of the edges of a triangle integrate p pᵀ exactly.
-    midpoints = (surface + np.roll(surface, 1, axis=1)) / 2
-    points = np.dstack([midpoints, np.ones(surface.shape[:2])])
-    return np.einsum("t,tki,tkj->ij", areas / 3, points, points)
-
-
 def inside(members: Iterable[MemberShape], points: NDArray, margin: float = 0.0) -> NDArray:
     """Return which points (points, 3) lie in any member, or within a margin [m] of it."""
     result = np.zeros(len(points), dtype=bool)

@@ -21,7 +21,7 @@ import scipy
 from numpy.typing import NDArray
 
 from model.conventions import about_axis
-from model.sizing.solids import WELD, area_moments, below, triangles, volume_moments
+from model.sizing.solids import below, triangles, volume_moments
 
 if TYPE_CHECKING:
     from manifold3d import Manifold
@@ -34,6 +34,7 @@ _MOST_COMPARTMENTS = 400  # of one tank
 _SOUNDINGS, _LAYERS = 24, 240  # of a compartment: levels that are computed, and layers between them
 _TRIM_PENALTY = 1e3  # the cost of an unbalanced moment, far above that of raising any ballast
 _TIE_BREAK = 0.01  # m of elevation per metre of distance in plan, and per filled fraction
+_SLICE, _LEAST_AREA = 1e-4, 1e-2  # m and m², with which a bulkhead is measured
 _UP = np.array([0.0, 0.0, 1.0])
 
 
@@ -276,9 +277,14 @@ class TankSpace:
             whole = Compartment.of(space, layout.density, axis if layout.along_axis else _UP)
             return cls(member=member, layout=layout, axis=axis, compartments=(whole,))
         grid = _grid(member, space, heading, layout.compartment_size)
-        parts = tuple(Compartment.of(part, layout.density, _UP) for part in _divided(space, grid))
-        faces = tuple(area_moments(face) for part in parts for face in _far_faces(part, grid))
-        return cls(member=member, layout=layout, axis=axis, compartments=parts, bulkheads=faces)
+        parts = _divided(space, grid)
+        return cls(
+            member=member,
+            layout=layout,
+            axis=axis,
+            compartments=tuple(Compartment.of(part, layout.density, _UP) for part in parts),
+            bulkheads=tuple(face for part in parts for face in _bulkheads(part, space, grid)),
+        )
 
     @property
     def capacities(self) -> NDArray:
@@ -392,17 +398,18 @@ def _divided(space: Manifold, grid: Sequence[_Planes]) -> list[Manifold]:
     return [piece for piece in pieces if piece.volume() > LEAST_VOLUME]
 
 
-def _far_faces(compartment: Compartment, grid: Sequence[_Planes]) -> Iterator[NDArray]:
-    """Yield the bulkheads (triangles, 3, 3) that end a compartment along each normal of a grid.
+def _bulkheads(part: Manifold, space: Manifold, grid: Sequence[_Planes]) -> Iterator[NDArray]:
+    """Yield the area moments (4, 4) of the bulkheads at the far ends of a part of a tank's space.
 
-    The bulkheads at its near ends are the far ones of its neighbours, so each counts once.
+    Those at its near ends belong to its neighbours, so that each counts once.
     """
-    for normal, positions in grid:
-        along = compartment.surface @ normal
-        if np.abs(positions[1:-1] - along.max()).min() < WELD:
-            face = compartment.surface[along.min(axis=1) > along.max() - WELD]
-            if len(face):
-                yield face
+    for normal, _ in grid:
+        # A small shift takes a slice of the part into its neighbour, unless a plate is in the way.
+        end = (triangles(part) @ normal).max()
+        beyond = below(part.translate(_SLICE * normal), -end, -normal) ^ space
+        moments = volume_moments(beyond.translate(-_SLICE / 2 * normal)) / _SLICE
+        if moments[3, 3] > _LEAST_AREA:
+            yield moments
 
 
 def filled_tanks(tanks: Sequence[TankSpace], mass: float, moment: NDArray) -> Ballast:

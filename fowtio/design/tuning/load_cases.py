@@ -10,6 +10,8 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
+from fowtio.lifetime.design_cases import site_load_cases
+from fowtio.lifetime.site import Site
 from model.environment.sea import SeaState
 from model.environment.wind import turbulence_sigma
 from model.hydro.coefficients import most_parallel_heading
@@ -28,6 +30,23 @@ def pitching_cases(cases: Sequence[LoadCase], rated: float) -> list[LoadCase]:
     """Return the operating load cases near and above a rated wind speed [m/s], by wind speed."""
     operating = (c for c in cases if c.parked is None and c.wind_speed > _PITCH_ACTIVE * rated)
     return sorted(operating, key=lambda case: case.wind_speed)
+
+
+def severe_cases(model: Model, site: Site, rated: float) -> list[LoadCase]:
+    """Return the load cases of a site in which the design verdict finds the highest rotor speed.
+
+    They are some of DLC 1.3 and 1.6, from the `rated` wind speed [m/s] to cut-out.
+    """
+    chosen = []
+    for name in ("1.3", "1.6"):
+        cases = site_load_cases(site, model=model, design_cases=[name])
+        # Of the directions, waves along the wind move the rotor most.
+        by_speed = {
+            case.wind_speed: case
+            for case in sorted(cases, key=lambda c: abs(np.cos(c.sea.heading - c.wind_heading)))
+        }
+        chosen += evenly_spread(pitching_cases(list(by_speed.values()), rated))
+    return chosen
 
 
 def evenly_spread(cases: Sequence[LoadCase]) -> list[LoadCase]:

@@ -10,14 +10,25 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import named_case
 from fowtio.analysis.model import Model
 from fowtio.design.tuning.evaluator import Evaluator, generic_tuning
-from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
+from fowtio.design.tuning.load_cases import (
+    cases_to_cut_out,
+    evenly_spread,
+    pitching_cases,
+    severe_cases,
+)
 from fowtio.design.tuning.search import GainSearch
 from fowtio.design.tuning.trial import Targets, Tuning
 from fowtio.errors import ModelError, require_type
+from fowtio.lifetime.fatigue.settings import FatigueSettings
+from fowtio.lifetime.site import Site
+from fowtio.lifetime.verdict.bounds import overspeed_limit
 from fowtio.progress import Progress, entry_point
+from fowtio.study.building.source import source_of
 from model.turbine.control.tuning import GenericTuning
 
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
+# Of the limit of the rotor speed. A verdict has more load cases and more physics than a tuning.
+_RESERVE = 0.025
 
 
 @entry_point
@@ -32,7 +43,9 @@ def tune(
     search: bool = True,
     start: Targets | None = None,
     margin: float = 0.1,
-    overspeed: float = 1.2,
+    overspeed: float | None = None,
+    site: Site | None = None,
+    reserve: bool = False,
     wind_speeds: Sequence[float] = (),
     cases: Sequence[str] = (),
     cut_out: float | None = None,
@@ -61,8 +74,14 @@ def tune(
         DEL of the tower-base moment.
     start : Targets, optional
         Where that search begins, such as `after.targets` of the tuning of a similar floater.
-    margin, overspeed : float
-        Required modulus margin, and limit of the rotor speed over the rated speed.
+    margin : float
+        Required modulus margin.
+    overspeed : float, optional
+        Limit of the rotor speed over the rated speed. By default it is that of the design verdict.
+    site : Site, optional
+        The rotor speed is also limited in its extreme turbulence and severe seas (DLC 1.3 and 1.6).
+    reserve : bool
+        Whether the default `overspeed` keeps 2.5 % from the verdict's limit, as it does at a site.
     wind_speeds : sequence of float
         Wind speeds at which the margins are computed [m/s]; by default six from 1.1 times the rated
         wind speed to cut-out.
@@ -95,7 +114,7 @@ def tune(
     needs_both = any(value is not None for value in (omega, zeta, zeta_cut_out, feedback, corner))
     if needs_both and None in (omega, zeta):
         raise ModelError("give both omega and zeta, or neither; the other targets need them")
-    if not margin < 1 < overspeed:
+    if not margin < 1 or (overspeed is not None and not overspeed > 1):
         raise ModelError("expected a margin below 1 and an overspeed above 1, such as 0.1 and 1.2")
     lowest = min(wind_speeds, default=None)
     positive = {"omega": omega, "zeta": zeta, "zeta_cut_out": zeta_cut_out, "corner": corner}
@@ -108,12 +127,15 @@ def tune(
             "upright tower of beams with HullModes above 0, or move the tower to ElastoDyn"
         )
     generic = generic_tuning(model, cut_out)
+    overspeed = overspeed or _default_overspeed(model, reserve=reserve or site is not None)
     search = search and omega is None
     gives_gains = search or omega is not None
 
     fatigue_cases, checked_cases = _tuning_cases(
         model, generic, cases, search=search, gives_gains=gives_gains
     )
+    if site is not None:
+        checked_cases = [*checked_cases, *severe_cases(model, site, generic.rated_wind)]
 
     # The wind speeds at which the margins are computed
     speeds = list(wind_speeds)
@@ -139,6 +161,13 @@ def tune(
         margin=margin,
         overspeed=overspeed,
     )
+
+
+def _default_overspeed(model: Model, *, reserve: bool) -> float:
+    """Return the limit of the design verdict, on request less a `reserve`."""
+    source, settings = source_of(model), FatigueSettings()
+    limit = overspeed_limit(model, settings.with_basis_of(source.study) if source else settings)
+    return (1 - _RESERVE) * limit if reserve else limit
 
 
 def _tuning_cases(

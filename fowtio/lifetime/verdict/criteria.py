@@ -634,8 +634,8 @@ def _overspeed(study: LifetimeLoads, doubt: str) -> Iterator[Criterion]:
     row = Criterion(name=OVERSPEED, limit=limit, where="over rated speed", doubt=doubt)
     row = _below(row, float(ratios.max()), loads.cases[ratios.argmax()])
     advice = (
-        "The turbine would shut down. Run fowtio tune on a study with this load case, or give the"
-        " OverspeedLimit of your turbine."
+        "The turbine would shut down. Run fowtio tune with --site, or on a study with this load"
+        " case, or give the OverspeedLimit of your turbine."
     )
     yield _bounded(study, _advised(row, lambda _: advice), ROTOR_SPEED)
 

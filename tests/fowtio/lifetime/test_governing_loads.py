@@ -32,7 +32,11 @@ def case(name, wind_speed, height, **values):
 RATED = case("rated", 11.0, 2.0, hours=8766.0, safety=0.0, design_case="1.2")
 SEVERE = case("severe", 11.0, 1.0, safety=1.35, design_case="1.6")
 STORM = case("storm", 0.0, 8.0, safety=1.35, design_case="6.1")
-HS_9 = replace(STORM, sea=fowtio.SeaState(significant_height=9.0, peak_period=13.0, gamma=3.3))
+HS_9 = replace(
+    STORM,
+    sea=fowtio.SeaState(significant_height=9.0, peak_period=13.0, gamma=3.3),
+    current=fowtio.Current(),  # the water of the records is still
+)
 LIMITS = fowtio.FatigueSettings(offset_limit=40.0, heel_limit=0.3, acceleration_limit=5.0)
 
 

@@ -18,7 +18,8 @@ from model.turbine.structure.total_mass import TurbineMass
 from tests.support.line_samples import catenary
 
 FIVE_MW = TurbineMass(mass=599_718.0, height=70.0)  # NREL/TP-500-47535
-OC4 = replace(families.oc4(), ballast_density=1025.0)
+# The published structure has no bulkheads in its tanks.
+OC4 = replace(families.oc4(), ballast_density=1025.0, bulkhead_wall=0.0)
 OC4_LINE = LineType(mass_per_length=113.35, diameter=0.0766, axial_stiffness=7.536e8)
 TEN_MW = TurbineMass(mass=1.556e6, height=83.08)
 
