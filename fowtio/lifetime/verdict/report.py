@@ -130,8 +130,8 @@ def fatigue_document(study: FatigueStudy) -> Document:
             tables=[
                 scope,
                 sheets["Verdict"],
-                advice,
                 sheets["Design basis"],
+                advice,
                 Figures(["system"]),
                 periods,
             ],
@@ -504,7 +504,7 @@ def _design(design: DesignLoads, k: int) -> dict:
 def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     """Return the tables of a study by the name of their sheet; `assumed` goes into "Notes"."""
     sheets = {
-        "Verdict": verdict_table(study.criteria.values(), load_case_label),
+        "Verdict": verdict_table(study.criteria.values(), _governing_label),
         "Design basis": design_basis(study).table,
         "Natural periods": tables.period_table(study.operating_point),
         "DLCs": coverage_table(_coverage(study)),
@@ -545,6 +545,11 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
         if name in sheets:
             sheets[name] = tables.with_correction_note(sheets[name], study.loads, channels)
     return sheets
+
+
+def _governing_label(case: LoadCase) -> str:
+    """Return a load case with its conditions, except the current, which the design basis gives."""
+    return load_case_label(replace(case, current=None))
 
 
 def _channels_by_sheet(study: FatigueStudy) -> dict[str, Sequence[str]]:

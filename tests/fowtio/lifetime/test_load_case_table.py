@@ -22,7 +22,7 @@ from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea
 from fowtio.lifetime.load_table import Failure, load_table
 from fowtio.lifetime.moorings.settings import LineSpecification
-from fowtio.lifetime.verdict.governing import merged_alerts
+from fowtio.lifetime.verdict.governing import governing_cases, merged_alerts
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.lifetime.verdict.study import fatigue_study
 from fowtio.lifetime.verdict.tables import design_table
@@ -163,13 +163,15 @@ def test_states_for_fatigue_only_have_no_extremes(study):
     assert design_table(parked).column("Design extreme")[parked.channels.index("GenTq")] is None
 
 
-def test_warnings_of_governing_load_cases_stand_on_top(study):
+def test_an_overspeed_fails_the_design_in_place_of_its_warning(study):
     """Extreme turbulence at rated wind drives the rotor beyond the speed at which turbines shut
     down.
     """
-    warnings = {a.code: a for a in study.alerts if a.severity == "warning" and "gusts" in a.states}
-    assert set(warnings) == {"overspeed"}
-    alert = warnings["overspeed"]
+    assert not [a for a in study.alerts if a.severity == "warning" and "gusts" in a.states]
+    row = study.criteria["Overspeed"]
+    assert (row.result, row.case.name) == ("failed", "gusts")
+    of_run = (alert for alert in study.loads.alerts if alert.code == "overspeed")
+    (alert,) = merged_alerts(of_run, governing_cases(study))
     rpm = study.loads.statistics.select(["RotSpeed"]).maximum[:, 0] * 30 / np.pi
     too_fast = {study.loads.cases[k].name for k in np.flatnonzero(rpm > 1.2 * 12.1)}  # of rated
     assert set(alert.states) == too_fast
@@ -257,13 +259,15 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(study):
         lines=("1", "2", "3"), component="studless_chain", diameter=0.2, breaking_load=3e7
     )
     limits = DesignLimits(offset_limit=30.0, heel_limit=1e-3, acceleration_limit=5.0)
-    settings = FatigueSettings(years=0.1, line_strength=(chain,), heel_limit=0.2, air_gap_limit=1.0)
+    settings = FatigueSettings(
+        years=0.1, line_strength=(chain,), heel_limit=0.2, air_gap_limit=1.0, overspeed_limit=1.4
+    )
     # In the table's own storm, a line goes slack.
     *operating, storm = study.loads.cases
     cases = [*operating, replace(storm, sea=replace(storm.sea, significant_height=6.0))]
     found = fatigue_study(replace(study.source, limits=limits), cases=cases, settings=settings)
     results = [row.result for row in found.criteria.values()]
-    assert results == [*8 * ["passed"], "attention", "failed"]
+    assert results == [*9 * ["passed"], "attention", "failed"]
     assert found.criteria["Intact stability"].doubt == "not checked"
     assert found.criteria["Frequency margin"].doubt == "part-load resonance"
     found = replace(found, settings=replace(found.settings, frequency_margin=0.0))
@@ -283,7 +287,7 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(study):
     assert "offset" in unlimited.verdict.reason
     failure = Failure(replace(found.loads.cases[-1], name="yawed"), "unstable")
     wrong = replace(found, loads=replace(found.loads, failed=(failure,)))
-    assert [row.result for row in wrong.criteria.values()][2:8] == 6 * ["attention"]
+    assert [row.result for row in wrong.criteria.values()][2:9] == 7 * ["attention"]
     with pytest.raises(ModelError, match="heel limit is 0"):
         FatigueSettings(heel_limit=0.0)
 

@@ -35,7 +35,7 @@ def case(name, wind_speed, height, **values):
 CASES = [
     case("low", 9.0, 1.5, hours=5766.0, safety=0.0),
     case("rated", 11.0, 2.5, hours=3000.0, safety=0.0),
-    case("severe", 11.0, 7.0, safety=1.35),
+    case("severe", 11.0, 7.0, safety=1.35, current=fowtio.Current()),
 ]
 
 
