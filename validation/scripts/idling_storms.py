@@ -83,7 +83,8 @@ def row(floater: str, speed: float, yaw_error: float, with_openfast: bool) -> li
     cells = [f"{floater}, {speed:g} m/s, {yaw_error:g}°".replace("-", "−")]
     points = assemble_model(model, [case], fowtio.Settings(duration=DURATION).linear)
     try:
-        study = fowtio.fatigue_study(points, settings=fowtio.FatigueSettings(as_is=True))
+        as_simulated = fowtio.FatigueSettings(as_is=True, design_current=0.0)
+        study = fowtio.fatigue_study(points, settings=as_simulated)
     except fowtio.ModelError:
         return [*cells, "no result: unstable", *[""] * 6]
     stress = study.criteria[TOWER_STRESS]

@@ -182,6 +182,13 @@ def site_of_record(
     if PERIOD not in names:
         assumptions.append(assumed_period_alert(record))
         title += " (wave periods assumed)"  # every later report shows it
+    normal_current, extreme_current = _currents(record)
+    if normal_current is not None:
+        text = (
+            f"NormalCurrent is the record's mean current of {normal_current:g} m/s, and"
+            f" ExtremeCurrent its largest of {extreme_current:g} m/s, without extrapolation."
+        )
+        assumptions.append(Alert(severity=INFO, code="assumption", message=text))
     site = Site(
         path=Path(record.source),
         title=title,
@@ -191,10 +198,21 @@ def site_of_record(
         hub_height=hub_height,
         shear=shear,
         state_duration=fitted.state_duration,
+        normal_current=normal_current,
+        extreme_current=extreme_current,
         record_years=round(fitted.years, 4),
         report=record.report,
     )
     return site, replace(fitted, assumptions=tuple(assumptions))
+
+
+def _currents(record: Metocean) -> tuple[float, float] | tuple[None, None]:
+    """Return the mean and the largest speed of the current [m/s], if the record has any."""
+    speeds = record.values.get("current_speed", np.zeros(0))
+    speeds = speeds[np.isfinite(speeds)]
+    if not speeds.size:
+        return None, None
+    return round(float(speeds.mean()), 2), round(float(speeds.max()), 2)
 
 
 def record_alerts(site: Site, return_period: float) -> Iterator[Alert]:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import compress
 
 from fowtio.alerts import INFO, has_errors, notes_of
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases

@@ -96,6 +96,15 @@ def test_a_record_of_two_quantities_gives_contours_in_their_plane(record, tmp_pa
     }
 
 
+def test_a_fitted_site_keeps_the_currents_of_its_record(record, tmp_path):
+    frame = pd.read_csv(record)
+    frame["current speed (m/s)"] = np.resize([0.2, 0.4, 1.2], len(frame))
+    frame.to_csv(tmp_path / "currents.csv", index=False)
+    found = read_metocean(tmp_path / "currents.csv", needs_time=False)
+    site, _ = site_of_record(found, hub_height=119.0, depth=370.0, wind="two_parameter")
+    assert (site.normal_current, site.extreme_current) == (0.6, 1.2)
+
+
 def test_chosen_speeds_and_other_heights():
     plain = json.loads(run("contour", "sardinia", "--speed", 11, "--json").stdout)["isolines"]
     assert [line["hub_wind_speed"] for line in plain] == [11]

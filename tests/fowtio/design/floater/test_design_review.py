@@ -53,7 +53,7 @@ def test_crests_above_the_columns_fail_unless_they_are_allowed(loads):
     # By Rayleigh's distribution, the highest of 340 crests is 9.6 m; the heave takes away a part.
     row = loads.criteria["Air gap"]
     assert 5.0 - 9.6 < row.value < 0
-    assert (row.limit, row.result) == (0, "failed")
+    assert (row.limit, row.result) == (1.5, "failed")
     allowed = replace(loads, settings=replace(loads.settings, air_gap_limit=-8.0))
     assert allowed.criteria["Air gap"].utilisation < 1
 
