@@ -7,7 +7,6 @@ from dataclasses import replace
 from itertools import compress
 
 from fowtio.alerts import INFO, has_errors, notes_of
-from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases
@@ -117,6 +116,8 @@ def fatigue_document(study: FatigueStudy) -> Document:
     scope = " ".join([scope_sentence(_coverage(study)), directions, *missing, *added])
     correction = tables.correction_note(study.loads, study.design.channels)
     advice = next_steps(study)
+    # The appendix has the conditions of the load cases, which would fill the first page.
+    criteria = verdict_table(study.criteria.values(), lambda governing: governing.name)
     # The row of the frequency margin gives the tower's frequency in operation, if there is any.
     has_tower_frequency = bool(study.criteria["Frequency margin"].where)
     periods = tables.period_table(study.operating_point, with_tower=not has_tower_frequency)
@@ -128,14 +129,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
             origin=f"Study {source.path.name}, {count_text}{site}",
             commission=source.commission,
             verdicts=[study.verdict],
-            tables=[
-                scope,
-                sheets["Verdict"],
-                sheets["Design basis"],
-                advice,
-                Figures(["system"]),
-                periods,
-            ],
+            tables=[scope, criteria, sheets["Design basis"], advice, Figures(["system"]), periods],
             one_page=True,
             for_client=True,
         ),
@@ -143,7 +137,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
         alerts=study.alerts,
         summary=[
             f"{study.verdict.title} {study.verdict.reason}",
-            verdict_table(study.criteria.values(), lambda governing: governing.name),
+            criteria,
             advice,
             design_basis(study).summary,
             " ".join(filter(None, [directions, *added, correction])),
@@ -505,7 +499,7 @@ def _design(design: DesignLoads, k: int) -> dict:
 def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     """Return the tables of a study by the name of their sheet; `assumed` goes into "Notes"."""
     sheets = {
-        "Verdict": verdict_table(study.criteria.values(), _governing_label),
+        "Verdict": verdict_table(study.criteria.values(), load_case_label),
         "Design basis": design_basis(study).table,
         "Natural periods": tables.period_table(study.operating_point),
         "DLCs": coverage_table(_coverage(study)),
@@ -546,11 +540,6 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
         if name in sheets:
             sheets[name] = tables.with_correction_note(sheets[name], study.loads, channels)
     return sheets
-
-
-def _governing_label(case: LoadCase) -> str:
-    """Return a load case with its conditions, except the current, which the design basis gives."""
-    return load_case_label(replace(case, current=None))
 
 
 def _channels_by_sheet(study: FatigueStudy) -> dict[str, Sequence[str]]:
