@@ -23,7 +23,7 @@ from model.hydro.strip.members import Members, StripMember
 from model.hydro.strip.shape import between
 from model.sizing.frame_masses import joint_masses, shell_density
 from model.sizing.hull import Hull, Member
-from model.sizing.solids import grown, inside, nearest_fraction, solid, volume_moments
+from model.sizing.solids import grown, inside, nearest_fraction, nearest_member, solid, volume_moments
 
 _STEEL = 210e9, 80.8e9  # E and G [Pa]
 _CONCRETE = 35e9, 14.6e9  # the same, uncracked; our assumption
@@ -118,8 +118,8 @@ def _spans(hull: Hull) -> Iterator[_Span]:
 
 def _nearest(spans: Sequence[_Span], point: NDArray) -> _Span:
     """Return the span whose axis is nearest to a point (3,)."""
-    feet = [span.part.points(nearest_fraction(span.part, point)) for span in spans]
-    return spans[np.linalg.norm(feet - point, axis=1).round(6).argmin()]
+    parts = [span.part for span in spans]
+    return spans[parts.index(nearest_member(parts, point))]
 
 
 def _links(hull: Hull, spans: Sequence[_Span]) -> Iterator[NDArray]:

@@ -18,7 +18,7 @@ from model.hull.frame import BeamFrame
 from model.hydro.strip.members import bodies_of
 from model.hydro.strip.shape import Solids
 from model.sizing.hull import Hull, Member
-from model.sizing.solids import inside, nearest_fraction
+from model.sizing.solids import inside, nearest_fraction, nearest_member
 
 _ON_AXIS = 0.01  # m
 _INERTIA_TOLERANCE = 0.01  # by which the walls alone may exceed the inertia of the platform
@@ -96,12 +96,8 @@ def _plates(hull: Hull) -> Iterator[NDArray]:
 
 def _carrier(ranked: Sequence[Member], point: NDArray) -> Member:
     """Return the first member that contains a point (3,), or else that with the nearest axis."""
-
-    def distance(member: Member) -> float:
-        return float(np.linalg.norm(member.points(nearest_fraction(member, point)) - point))
-
     containing = (member for member in ranked if inside([member], point[None], 1e-3)[0])
-    return next(containing, None) or min(ranked, key=distance)
+    return next(containing, None) or nearest_member(ranked, point)
 
 
 def _shared_among_joints(body: NDArray, member: Member, joints: NDArray) -> tuple[NDArray, NDArray]:

@@ -250,7 +250,7 @@ class JoinedHull(Hull):
     @property
     def further_masses(self) -> NDArray:
         """Mass moments (bodies, 4, 4) of whatever is neither `steel` nor ballast."""
-        return self.outfit
+        return np.concatenate([self.bulkheads, self.outfit])
 
     @cached_property
     def tanks(self) -> tuple[TankSpace, ...]:

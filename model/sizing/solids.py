@@ -97,6 +97,12 @@ def nearest_fraction(member: MemberShape, point: NDArray) -> float:
     return float(np.clip(member.frame[2] @ (point - member.start) / member.length, 0.0, 1.0))
 
 
+def nearest_member[Shape: MemberShape](members: Sequence[Shape], point: NDArray) -> Shape:
+    """Return the first of the members whose axes pass closest to a point (3,) [m]."""
+    feet = [member.points(nearest_fraction(member, point)) for member in members]
+    return members[np.linalg.norm(feet - point, axis=1).round(6).argmin()]
+
+
 def exposed_fraction(member: MemberShape, end: int, others: Sequence[MemberShape]) -> float:
     """Return the fraction of the face at the start (0) or end (1) of a member that others leave."""
     grid = (np.arange(40) + 0.5) / 40 - 0.5
