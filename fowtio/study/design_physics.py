@@ -18,6 +18,7 @@ from fowtio.formats.deck.qtf import file_forces
 from fowtio.formats.text import find_file
 from fowtio.study.building.model import QUASI_STATIC_NOTE, with_line_dynamics
 from fowtio.study.building.source import Source, source_of
+from fowtio.study.hull_file import read_study_hull
 from fowtio.study.turbine.blade_data import with_tower_drag
 from model.conventions import PLATFORM_DOFS
 from model.hydro.coefficients import HydroCoefficients
@@ -40,6 +41,7 @@ def with_design_physics(model: Model) -> tuple[Model, tuple[Alert, ...]]:
     additions: dict[Callable[[Model, Source], _Added], tuple[str, ...]] = {
         _line_dynamics: ("mooring.dynamics",),
         _wave_drift: ("drift",),
+        _elastic_hull: ("hull", "platform"),
         _diffraction: ("hydro.members",),
         _tower_drag: ("aerodynamics.tower",),
         _free_motions: ("dofs",),
@@ -123,6 +125,19 @@ def _wave_drift(model: Model, source: Source) -> _Added:
     except FowtioError:  # the deck does not name this file, so it must not stop the analysis
         return None
     return replace(model, drift=drift), f"the wave drift of {path.name}"
+
+
+def _elastic_hull(model: Model, source: Source) -> _Added:
+    """Build the frame of a hull file that gives members, if the deck's hull is rigid."""
+    study = source.study
+    if model.hull or model.base_modes or study.options.hull_modes is not None or not study.hull:
+        return None
+    if not (file := read_study_hull(study.hull, model.structure)).has_members:
+        return None
+    try:
+        return replace(model, hull=file.elastic()), f"the elasticity of {study.hull.name}"
+    except ValueError:  # the deck's platform is no longer that of the file
+        return None
 
 
 def _diffraction(model: Model, source: Source) -> _Added:

@@ -23,6 +23,10 @@ class StudyHull(Protocol):
     def hull(self) -> BallastedHull | None:
         """The hull with its tanks; None if the file only names a mesh."""
 
+    @property
+    def has_members(self) -> bool:
+        """Whether it describes each member, and is no standard kind of hull."""
+
     def elastic(self) -> ElasticHull:
         """Return the frame of the `hull`; raise ValueError if it is no frame of beams."""
 

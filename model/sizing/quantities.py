@@ -26,16 +26,23 @@ from model.sizing.floater import MooredHull
 from model.sizing.station_keeping import LineSection
 
 REST, RESPONSE, LIFE, VERDICT = range(4)
-LIVES = ("tower_life_utilisation", "line_life_utilisation")
+MEMBER_LIFE, MEMBER_STRESS = "member_life_utilisation", "member_stress_utilisation"
+WALL, OVERSPEED = "wall_utilisation", "overspeed_utilisation"
+LIVES = ("tower_life_utilisation", "line_life_utilisation", MEMBER_LIFE)
 SLACK, BALLAST_RESERVE, CONTROLLER_MARGIN = "slack_utilisation", "ballast_reserve", "loop_margin"
 TOWER_FIT = "tower_fit"
 OF_STATIONS = ("tower_life_utilisation", "stress_utilisation")
 """The criteria that also exist for each station of the tower, as "quantity:number"."""
+OF_MEMBERS = (MEMBER_LIFE, MEMBER_STRESS, WALL)
+"""Those that exist for each member of the hull with its copies, as "quantity:name"."""
 LINEARITY, STALL = "motion_utilisation", "stall_utilisation"
 CRITERIA = {
     "tower_life_utilisation": "Tower fatigue life",
     "line_life_utilisation": "Line fatigue life",
     "stress_utilisation": "Tower stress",
+    MEMBER_LIFE: "Member fatigue life",
+    MEMBER_STRESS: "Member stress",
+    WALL: "Wall against water pressure",
     "tension_utilisation": "Line tension",
     "uplift_utilisation": "Anchor uplift",
     "rope_utilisation": "Rope length on the seabed",
@@ -43,6 +50,7 @@ CRITERIA = {
     "heel_utilisation": "Heel",
     "acceleration_utilisation": "Nacelle acceleration",
     "air_gap_utilisation": "Air gap",
+    OVERSPEED: "Overspeed",
     "stability_utilisation": "Intact stability",
     "resonance_utilisation": "Frequency margin",
     SLACK: "Slack of a line",
@@ -105,7 +113,7 @@ class AnalysedDesign(Protocol):
         """Return the fatigue damage of the tower at its weakest station."""
 
     def utilisation(self, quantity: str) -> float:
-        """Return one of the `CRITERIA`, or of the criteria `OF_STATIONS`."""
+        """Return one of the `CRITERIA`, or a part of those `OF_STATIONS` or `OF_MEMBERS`."""
 
     def loop_margin(self) -> float:
         """Return the least modulus margin of the controller's speed loop."""

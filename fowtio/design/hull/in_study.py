@@ -33,6 +33,11 @@ class HullUnderTurbine(StudyHull):
         """The members and tanks; None if the file only names a mesh."""
         return self._file.hull
 
+    @property
+    def has_members(self) -> bool:
+        """Whether it describes each member, and is no standard kind of hull."""
+        return self._file.kind == "members"
+
     def elastic(self) -> ElasticHull:
         """Return the frame of the members, with the mass of the structure's platform."""
         assert self.hull is not None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -12,6 +13,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.lifetime.directions import Directions
 from fowtio.lifetime.fatigue.samples import fatigue_samples
+from fowtio.lifetime.hull import designed_hull
 from fowtio.lifetime.load_cases import NORMAL, dominant_sea, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.verdict import bounds
@@ -20,7 +22,17 @@ from fowtio.lifetime.verdict.deficits import DEFICITS
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.results.checks.results import slack_ratios
 from model.loads.resultants import HEEL, OFFSET
-from model.sizing.quantities import CRITERIA, LINEARITY, LIVES, OF_STATIONS, SLACK, STALL
+from model.sizing.quantities import (
+    CRITERIA,
+    LINEARITY,
+    LIVES,
+    MEMBER_LIFE,
+    MEMBER_STRESS,
+    OF_STATIONS,
+    SLACK,
+    STALL,
+    WALL,
+)
 from model.turbine.structure.tower import TOWER_MODES
 
 (_LARGE_MOTIONS,) = (deficit for deficit in DEFICITS if "large_motion" in deficit.codes)
@@ -71,7 +83,7 @@ def utilisations(loads: FatigueStudy, *, smooth: bool = False) -> dict[str, floa
             found[name] = at_most or row.utilisation / loads.coverage
         else:
             found[name] = row.nearness or max(row.utilisation, found.get(name, 0.0))
-    found |= _of_stations(loads, found)
+    found |= _of_stations(loads, found) | _of_members(loads, found)
     return found | {STALL: float(np.exp(-_stalled_damping(loads.loads) / _USUAL_DAMPING))}
 
 
@@ -88,6 +100,30 @@ def _of_stations(loads: FatigueStudy, of_tower: Mapping[str, float]) -> dict[str
         if name in of_tower and max(values)
         for number, value in enumerate(values, start=1)
     }
+
+
+def member_kind(name: str) -> str:
+    """Return the name that a member has in common with its copies."""
+    return re.sub(r" \d+$", "", name)
+
+
+def _of_members(loads: FatigueStudy, of_hull: Mapping[str, float]) -> dict[str, float]:
+    """Return the utilisations of each `member_kind`, scaled so that the worst has that `of_hull`."""
+    checks = loads.members.checks if loads.members else []
+    by_member = {
+        MEMBER_LIFE: [(c.end.beam.member, 1 / c.life) for c in checks if c.life],
+        MEMBER_STRESS: [(c.end.beam.member, c.stress) for c in checks],
+        WALL: [(c.member.name, c.utilisation) for c in loads.walls],
+    }
+    hull = designed_hull(loads.loads.model)
+    kinds = {member_kind(member.name) for member in hull.members} if hull else ()
+    found = {}
+    for name, pairs in by_member.items():
+        if name in of_hull and (worst := max((value for _, value in pairs), default=0.0)):
+            for kind in kinds:
+                own = (value for member, value in pairs if member_kind(member) == kind)
+                found[f"{name}:{kind}"] = of_hull[name] * max(own, default=0.0) / worst
+    return found
 
 
 def _stalled_damping(table: LoadTable) -> float:
@@ -171,6 +207,8 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
     damages = [loads.tower]
     if loads.lines:
         damages.append(max(loads.lines, key=lambda line: line.largest).damage)
+    if loads.members:
+        damages.append(loads.members.damage)
     samples = fatigue_samples(table.cases, damages)
     # With a safety factor they have extremes too, so that none is solved a second time.
     fatigue = [replace(for_extremes(table.cases[k]), hours=hours) for k, hours in samples.items()]
@@ -182,6 +220,9 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
         for values in _by_case(loads).values()
         if values.max() > _CRITICAL
     ]
+    if loads.members and (row := loads.criteria[CRITERIA[MEMBER_STRESS]]).case:
+        is_critical = (row.utilisation or 0.0) > _CRITICAL and not row.case.shutdown
+        governing += [row.case] if is_critical else []
     if loads.moorings and loads.moorings.anchors:  # their design tension enters the cost
         case = max(loads.moorings.anchors, key=lambda anchor: anchor.tension).case
         governing += [] if case.shutdown else [case]

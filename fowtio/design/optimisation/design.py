@@ -182,7 +182,7 @@ class Design:
 
     def value(self, quantity: str) -> float:
         """Return "quantity" or "quantity:case" in the unit of the reports, with any factor."""
-        # Each station of the tower has its own factor.
+        # Each station of the tower, and each member of the hull, has its own factor.
         if stations := [name for name in self.basis.factors if name.startswith(f"{quantity}:")]:
             return max(map(self.value, stations))
         is_exact = quantity == "cost" and self.verified_loads is not None
@@ -248,7 +248,7 @@ class Design:
     def anchor_design_load(self) -> float:
         """The load for which the anchors of the `cost_items` are sized.
 
-        With a hull file, it is the design tension of the verdict, unless the steady load of the
+        With a hull file, it is the capacity that the verdict requires, unless the steady load of the
         source thesis is larger.
         """
         proposal, case = self.foundation.proposal, self.study.cost_case
@@ -256,7 +256,7 @@ class Design:
         steady = anchor_design_load(self.floater, loaded, self.study.cost.safety)
         if proposal is None or not any(case.safety for case in self.basis.cases):
             return steady
-        return max(steady, (self.verified_loads or self.lifetime).anchor_tension)
+        return max(steady, (self.verified_loads or self.lifetime).anchor_capacity)
 
     @cached_property
     def cost_items(self) -> tuple[CostItem, ...]:

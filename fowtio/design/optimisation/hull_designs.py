@@ -21,8 +21,8 @@ from fowtio.design.floater.from_hull import (
     write_gains,
 )
 from fowtio.design.hull.file import changed_hull
-from fowtio.design.optimisation.criteria import SearchBasis, first_basis
-from fowtio.design.optimisation.design import Foundation
+from fowtio.design.optimisation.criteria import SearchBasis, first_basis, member_kind
+from fowtio.design.optimisation.design import Foundation, fatigue_settings
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.design.tuning.trial import Targets
 from fowtio.lazy import joblib
@@ -30,9 +30,12 @@ from fowtio.lifetime.design_cases import BinWidths, site_load_cases
 from fowtio.lifetime.directions import directions_of
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.load_cases import NORMAL, produces_power
+from fowtio.lifetime.verdict.bounds import has_pitch_control
+from fowtio.lifetime.verdict.walls import least_walls
 from fowtio.study.design_physics import has_slow_drift
 from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings
+from model.hull.stress import stressed_ends
 from model.loads.tower_profile import evaluated_stations
 from model.reuse import cached_property
 from model.sizing.floater import has_tendons
@@ -42,10 +45,15 @@ from model.sizing.quantities import (
     CONTROLLER_MARGIN,
     LINEARITY,
     LIVES,
+    MEMBER_LIFE,
+    MEMBER_STRESS,
+    OF_MEMBERS,
     OF_STATIONS,
+    OVERSPEED,
     SLACK,
     STALL,
     TOWER_FIT,
+    WALL,
     Constraint,
 )
 
@@ -105,7 +113,7 @@ class HullFileDesigns(DesignModel):
         """The load cases in which the search judges designs."""
         if self.verified_basis is not None:
             return self.verified_basis
-        model = self._reference[1].model(self.options)
+        model = self._reference_model
         cases = self.design_cases(model)
         directions = directions_of(model, self.study.site, cases, self.study.directions)
         return first_basis(cases, self.turbine.rated_wind, directions)
@@ -138,9 +146,15 @@ class HullFileDesigns(DesignModel):
         if not study.must_pass:
             return always
         has_life = any(case.hours for case in basis.cases) and not basis_alerts(basis.cases)
+        reference = self._reference_model
+        has_stresses = bool(reference.hull and stressed_ends(reference.hull.frame))
         applies = {
             **dict.fromkeys(LIVES, has_life),
             **dict.fromkeys(("stress_utilisation", "tension_utilisation", SLACK, LINEARITY), True),
+            MEMBER_LIFE: has_life and has_stresses,
+            MEMBER_STRESS: has_stresses,
+            WALL: bool(least_walls(reference, fatigue_settings(study))),
+            OVERSPEED: has_pitch_control(reference) and any(map(produces_power, basis.cases)),
             STALL: any(case.parked for case in basis.cases),
             "uplift_utilisation": self._reference[1].anchors(study) == "drag",
             "rope_utilisation": any(s.kind == "polyester" for s in self._reference[1].sections),
@@ -164,7 +178,11 @@ class HullFileDesigns(DesignModel):
         return (*(criterion(name) for name in applies if applies[name]), *always)
 
     def parts_of(self, constraint: Constraint) -> tuple[Constraint, ...]:
-        """Return a constraint on the whole tower as one on each station, and any other as it is."""
+        """Return a constraint on the tower or the hull as one on each station or member."""
+        if constraint.quantity in OF_MEMBERS:
+            members = self._reference[1].floater.hull.members
+            kinds = dict.fromkeys(member_kind(member.name) for member in members)
+            return tuple(replace(constraint, quantity=f"{constraint.quantity}:{k}") for k in kinds)
         if constraint.quantity not in OF_STATIONS:
             return (constraint,)
         proposal = self._reference[1].proposal
@@ -177,7 +195,7 @@ class HullFileDesigns(DesignModel):
         _, foundation = self._reference
         if any(section.assumed for section in foundation.sections):
             yield "the strength of lines with a line_mass is unknown. Give their nominal diameter"
-        if not has_slow_drift(foundation.model(self.options)):
+        if not has_slow_drift(self._reference_model):
             yield "this hull has no wave drift. Judge its moorings with a DriftFile"
         cases = self.basis.cases
         if not any(case.safety >= NORMAL for case in cases):
@@ -223,6 +241,11 @@ class HullFileDesigns(DesignModel):
     def _reference(self) -> tuple[np.ndarray, Foundation]:
         dimensions = np.array([self.study.dimensions[name][0] for name in self.names])
         return dimensions, self._foundation(dimensions, HEADINGS)
+
+    @cached_property
+    def _reference_model(self) -> Model:
+        foundation = self._reference[1]
+        return replace(foundation.model(self.options), designed_hull=foundation.floater.hull)
 
     def _hull_inputs(self) -> tuple:
         text = self.hull_file.read_text(encoding="utf-8")
