@@ -23,7 +23,14 @@ from model.hydro.strip.members import Members, StripMember
 from model.hydro.strip.shape import between
 from model.sizing.frame_masses import joint_masses, shell_density
 from model.sizing.hull import Hull, Member
-from model.sizing.solids import grown, inside, nearest_fraction, nearest_member, solid, volume_moments
+from model.sizing.solids import (
+    grown,
+    inside,
+    nearest_fraction,
+    nearest_member,
+    solid,
+    volume_moments,
+)
 
 _STEEL = 210e9, 80.8e9  # E and G [Pa]
 _CONCRETE = 35e9, 14.6e9  # the same, uncracked; our assumption

@@ -1,4 +1,4 @@
-"""Strength and fatigue of the tubular members of an elastic hull."""
+"""Strength and fatigue of the members of an elastic hull."""
 
 from __future__ import annotations
 
@@ -15,11 +15,13 @@ from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.sn_curves import sn_curve, thickness_factor
 
 MAX_SHOWN_LIFE = 1e6  # years
+STIFFENED_JOINT = 2.0
+"""The stress concentration factor that we assume for the joints of a hull that fowtio designs."""
 
 
 @dataclass(frozen=True, eq=False)
 class MemberFatigue:
-    """The checks of all ends of tubes, and the damage around the one with the shortest life.
+    """The checks of all ends of beams, and the damage around the one with the shortest life.
 
     `tower` is the weakest of those that belong to the tower, with its damage; usually None.
     """
@@ -46,7 +48,7 @@ def member_fatigue(
     years: float,
     factor: float,
 ) -> MemberFatigue | None:
-    """Check stress and fatigue at the ends of the hull's tubular members; None without any.
+    """Check stress and fatigue at the ends of the hull's tubes and boxes; None without any.
 
     Parameters
     ----------

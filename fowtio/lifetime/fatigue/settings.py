@@ -69,7 +69,8 @@ class FatigueSettings(MooringSettings):
     tower_strength : float, or None
         Design strength of the tower [Pa]; None: the yield strength of S355 at its wall, over 1.1.
     member_concentration : float, or None
-        That at the ends of the hull's members. None takes 1, and their fatigue then cannot pass.
+        That at the ends of the hull's members. None takes 2 for a hull file. For a deck alone
+        it takes 1, and the members' fatigue then cannot pass.
     member_strength : float
         Design strength of their steel [Pa]; by default 355 MPa over a material factor of 1.15.
     points : int

@@ -64,6 +64,11 @@ def utilisations(
     return found
 
 
+def has_pitch_control(model: Model) -> bool:
+    """Return whether a controller holds the rotor at a rated speed."""
+    return bool(model.closed_loop and controlled_speeds(model))
+
+
 def overspeeds(loads: LoadTable) -> np.ndarray | None:
     """Return the expected maximum rotor speed over the rated speed (load cases,).
 
@@ -71,8 +76,7 @@ def overspeeds(loads: LoadTable) -> np.ndarray | None:
     already acted. The result is None unless a pitch controller runs the rotor in any load case.
     """
     model, operates = loads.model, np.array(list(map(produces_power, loads.cases)))
-    is_controlled = model.closed_loop and controlled_speeds(model)
-    if not (is_controlled and operates.any() and ROTOR_SPEED in loads.statistics.names):
+    if not (has_pitch_control(model) and operates.any() and ROTOR_SPEED in loads.statistics.names):
         return None
     _, rated = controlled_speeds(model)
     return np.where(operates, loads.statistics.select([ROTOR_SPEED]).maximum[:, 0] / rated, 0.0)

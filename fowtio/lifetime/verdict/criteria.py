@@ -138,6 +138,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         # The loads of the lines and of the rotor pass through the members.
         of_members = doubt or _lower_bound(b for b in study.lower_bounds if b.extremes)
         yield from _members(study, study.members, of_members)
+    yield from _walls(study)
     if study.moorings is not None:
         tension = _strength(LINE_TENSION, study.moorings.intact, of_moorings)
         yield _bounded(study, tension, study.strengths[0].channel)
@@ -447,16 +448,16 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
 
 
 def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Damage) -> Criterion:
-    """Compare the life at the end of a tubular member with the design life."""
+    """Compare the life at the end of a member with the design life."""
     row = _life(name, study, damage, study.settings.design_factor)
-    if not row.doubt and study.settings.member_concentration is None:
+    if not row.doubt and study.member_concentration is None:
         row = replace(row, doubt="no stress concentration")
-    row = _advised(row, lambda damage: larger_by("the wall of this tube", damage ** (1 / 3)))
-    return replace(row, where=check.end.name if row.value else "")
+    row = _advised(row, lambda damage: larger_by(_its_wall(check), damage ** (1 / 3)))
+    return replace(row, where=check.end.label if row.value else "")
 
 
 def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterator[Criterion]:
-    """Yield the criteria of the tubular members with the shortest life and the largest stress.
+    """Yield the criteria of the members with the shortest life and the largest stress.
 
     `doubt` is a reason why criteria of extremes cannot pass, or empty.
     """
@@ -465,10 +466,23 @@ def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterat
     worst = max(members.checks, key=lambda c: c.stress)
     strength = study.settings.member_strength
     row = Criterion(
-        name="Member stress", unit="Pa", limit=strength, where=worst.end.name, doubt=doubt
+        name="Member stress", unit="Pa", limit=strength, where=worst.end.label, doubt=doubt
     )
     row = _below(row, worst.stress, worst.case)
-    yield _advised(row, partial(larger_by, "the wall of this tube"))
+    yield _advised(row, partial(larger_by, _its_wall(worst)))
+
+
+def _its_wall(check: MemberCheck) -> str:
+    return f"the wall of {check.end.beam.member or 'this member'}"
+
+
+def _walls(study: LifetimeLoads) -> Iterator[Criterion]:
+    """Yield the criterion of the wall that is thinnest for the water pressure, if any is known."""
+    if worst := max(study.walls, key=lambda check: check.utilisation, default=None):
+        name, wall = worst.member.name, worst.member.wall
+        row = Criterion(name="Wall against water pressure", unit="m", where=name)
+        row = replace(row, value=wall, limit=worst.needed, utilisation=worst.utilisation)
+        yield _advised(row, partial(larger_by, f"the wall of {name}"))
 
 
 def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:

@@ -88,7 +88,7 @@ def _values(study: FatigueStudy) -> Iterator[BasisValue]:
         mass, source = float(hull.bulkheads[:, 3, 3].sum()), GIVEN if is_given else ASSUMPTION
         yield BasisValue("Bulkheads of the ballast tanks", "bulkhead_wall", mass, "kg", source)
     if study.members is not None:
-        factor = settings.member_concentration or 1.0
+        factor = study.member_concentration or 1.0
         source = settings.source("member_concentration")
         yield BasisValue("Stress concentration of the members", "MemberSCF", factor, "", source)
         stress, source = settings.member_strength, settings.source("member_strength")
@@ -117,6 +117,10 @@ def _unchecked(study: FatigueStudy) -> Iterator[str]:
         yield "strength of the hull"
     else:
         yield "buckling and local strength of the hull's shell and of its joints, which are rigid"
+        if any(case.shutdown for case in study.loads.cases):
+            yield "the members during a shutdown"
+        if hull and any(member.is_concrete for member in hull.members):
+            yield "members of concrete"
     yield "damaged stability" if study.stability else "intact and damaged stability"
     if study.stability and hull and hull.openings is None:
         yield "openings below the tower, because none are listed"

@@ -16,10 +16,11 @@ from fowtio.lifetime.extremes.extreme_table import SectionExtreme, section_extre
 from fowtio.lifetime.extremes.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
 from fowtio.lifetime.fatigue.lines import LineFatigue
-from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
+from fowtio.lifetime.fatigue.members import STIFFENED_JOINT, MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import TowerStation
 from fowtio.lifetime.hindcast.results import HindcastLoads
+from fowtio.lifetime.hull import designed_hull
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
@@ -31,6 +32,7 @@ from fowtio.lifetime.verdict.bounds import at_worst, utilisations
 from fowtio.lifetime.verdict.by_wind_speed import WindStatistics, wind_statistics
 from fowtio.lifetime.verdict.deficits import LowerBounds, lower_bounds
 from fowtio.lifetime.verdict.stability import floater_stability
+from fowtio.lifetime.verdict.walls import least_walls
 from fowtio.report.quantities import LOAD_UNITS
 from model.conventions import even_angles
 from model.describe import brief_repr
@@ -41,6 +43,7 @@ from model.loads.resultants import components, section_moments
 from model.loads.sn_curves import SNCurve, sn_curve
 from model.reuse import cached_property
 from model.sizing.stability import IntactStability
+from model.sizing.walls import WallCheck
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -168,9 +171,20 @@ class LifetimeLoads:
         """Whether the `stations` are real sections, and not a stub on a tower in SubDyn."""
         return len(self.stations) > 1 or not self.loads.model.tower_in_subdyn
 
+    @property
+    def member_concentration(self) -> float | None:
+        """The members' stress concentration factor; None if a deck's joints lack one."""
+        assumed = STIFFENED_JOINT if designed_hull(self.loads.model) else None
+        return self.settings.member_concentration or assumed
+
+    @cached_property
+    def walls(self) -> list[WallCheck]:
+        """The walls of a hull of members against the pressure of the water."""
+        return least_walls(self.loads.model, self.settings)
+
     @cached_property
     def members(self) -> MemberFatigue | None:
-        """Strength and fatigue of the tubes of an elastic hull; None without any."""
+        """Strength and fatigue of the tubes and boxes of an elastic hull; None without any."""
         settings = self.settings
         # Unless the load cases describe a lifetime, zero probabilities omit the fatigue.
         return member_fatigue(
@@ -178,7 +192,7 @@ class LifetimeLoads:
             self.loads.probability * self.has_verdict,
             detail=settings.detail,
             environment=settings.environment,
-            concentration=settings.member_concentration or 1.0,
+            concentration=self.member_concentration or 1.0,
             strength=settings.member_strength,
             years=settings.years,
             factor=settings.design_factor,

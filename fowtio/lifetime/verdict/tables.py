@@ -83,7 +83,7 @@ def basis_table(study: LifetimeLoads) -> Table:
     )
     if study.site or study.hindcast or EXTRAPOLATED in study.design.design_cases:
         rows = (("Return period", f"{study.return_period:g} years"), *rows)
-    concentrations = study.settings.concentration, study.settings.member_concentration
+    concentrations = study.settings.concentration, study.members and study.member_concentration
     for part, factor in zip(("tower", "members"), concentrations, strict=True):
         if factor:
             rows += ((f"Stress concentration factor of the {part}", f"{factor:g}"),)
