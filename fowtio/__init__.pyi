@@ -9,7 +9,7 @@ from fowtio.design.floater.from_hull import NewStudy as NewStudy
 from fowtio.design.floater.from_hull import new_study as new_study
 from fowtio.design.optimisation.file import OptimisationStudy as OptimisationStudy
 from fowtio.design.optimisation.file import load_optimisation as load_optimisation
-from fowtio.design.optimisation.run import OptimisationResult as OptimisationResult
+from fowtio.design.optimisation.results import OptimisationResult as OptimisationResult
 from fowtio.design.optimisation.run import optimise_study as optimise_study
 from fowtio.design.sweep import sweep as sweep
 from fowtio.design.tuning.trial import Tuning as Tuning

@@ -10,7 +10,7 @@ from __future__ import annotations
 import numpy as np
 
 import fowtio
-from fowtio.design.optimisation.run import OptimisationResult
+from fowtio.design.optimisation.results import OptimisationResult
 from fowtio.parallel import workers
 from validation.scripts.source_results import show
 

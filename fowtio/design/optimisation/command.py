@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -12,16 +12,20 @@ from pathlib import Path
 from fowtio.atomic import atomic_folder, copy_path, output_folder, path_inside, safe_name
 from fowtio.design.optimisation.file import OptimisationStudy, load_optimisation
 from fowtio.design.optimisation.report import optimisation_document
+from fowtio.design.optimisation.results import OptimisationResult
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
-from fowtio.errors import FileInUseError
+from fowtio.design.optimisation.verification import Verification
+from fowtio.errors import FileInUseError, FowtioError
 from fowtio.export.fmu.export import export_study
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.parallel import workers
-from fowtio.progress import log
+from fowtio.progress import RESULT, log, silenced
 from fowtio.report.document import Document, Rows, Verbatim
 from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
+
+_Writer = Callable[[Document, Path], Document]
 
 
 def run_optimisation(
@@ -38,6 +42,8 @@ def run_optimisation(
 ) -> Document:
     """Run an optimisation study and write history, report and the designs found.
 
+    The report is also written after each round, and when the search is interrupted.
+
     Parameters
     ----------
     folder : Path or None
@@ -53,32 +59,59 @@ def run_optimisation(
     """
     study = load_optimisation(name)
     folder = output_folder(folder, study.path.stem)
+    write = partial(write_document, figures=figures, images=images)
     with workers(jobs, cluster) as mapper:
-        result = optimise_study(study, folder, stages=stages or None, fresh=fresh, mapper=mapper)
-        findings = findings_of(result)
-        document = optimisation_document(result, findings)
-        write = partial(write_document, figures=figures, images=images)
-        files: list[Path] = []
-        designs: dict[str, Path] = {}
-        in_use: list[str] = []
+        result = optimise_study(
+            study,
+            folder,
+            stages=stages or None,
+            fresh=fresh,
+            mapper=mapper,
+            interim=partial(_write_interim, folder=folder, write=write),
+        )
+        return _write_results(result, folder, write, fmu=fmu)
+
+
+def _write_interim(result: OptimisationResult, folder: Path, write: _Writer) -> None:
+    """Write the results of an unfinished search, which goes on even if that fails."""
+    log.info("writing the report of the unfinished search")
+    try:
+        with silenced():
+            _write_results(result, folder, write, fmu=False)
+    except (FowtioError, OSError) as error:
+        log.warning(f"The report of the unfinished search is not up to date: {error}")
+    else:
+        log.log(RESULT, f"report so far: {folder / 'optimisation.html'}")
+
+
+def _write_results(
+    result: OptimisationResult, folder: Path, write: _Writer, *, fmu: bool
+) -> Document:
+    """Write the report and the designs; of an unfinished search, only the designs that pass."""
+    document = optimisation_document(result, findings_of(result))
+    files: list[Path] = []
+    designs: dict[str, Path] = {}
+    in_use: list[str] = []
+    with _noting_file_in_use(in_use):
+        files += write(document, folder).files
+    for name, stage in result.stages.items():
+        if result.unfinished and not stage.passes:
+            continue
+        log.info(f"writing the design of stage {name}")
+        target = path_inside(folder, "designs", safe_name(name))
         with _noting_file_in_use(in_use):
-            files += write(document, folder).files
-        for stage_name, stage in result.stages.items():
-            log.info(f"writing the design of stage {stage_name}")
-            target = path_inside(folder, "designs", safe_name(stage_name))
-            with _noting_file_in_use(in_use):
-                if verified := stage.verification:
-                    with atomic_folder(target) as temporary:
-                        copy_path(verified.study.path.parent, temporary)
-                    designs[stage_name] = target / verified.study.path.name
-                    report = fatigue_document(verified.loads)
-                    files += write(report, path_inside(target, "loads")).files
-                elif stage.optimum is not None:  # a stage with several objectives has none
-                    designs[stage_name] = result.model.export(stage_name, stage.optimum, target)
-                if fmu and stage_name in designs:
-                    _export_fmu(designs[stage_name])
+            if verified := stage.verification:
+                with atomic_folder(target) as temporary:
+                    copy_path(verified.study.path.parent, temporary)
+                designs[name] = target / verified.study.path.name
+                files += write(_loads_document(verified), path_inside(target, "loads")).files
+            elif stage.optimum is not None:  # a stage with several objectives has none
+                designs[name] = result.model.export(name, stage.optimum, target)
+            if fmu and name in designs:
+                _export_fmu(designs[name])
     if in_use:
         raise FileInUseError("\n".join(in_use))
+    study = result.study
     studies = Rows("studies of the designs", [(stage, str(p)) for stage, p in designs.items()])
     repeats = [Verbatim(_loads_command(study, path)) for path in designs.values() if study.hull]
     return replace(
@@ -87,6 +120,13 @@ def run_optimisation(
         closing=[studies, *repeats],
         data={**document.data, "designs": designs},
     )
+
+
+def _loads_document(verified: Verification) -> Document:
+    """Return the report of `fowtio loads` for a winner, whose verdict says what it omits."""
+    document = fatigue_document(verified.loads)
+    assert document.cover is not None
+    return replace(document, cover=replace(document.cover, verdicts=[verified.verdict]))
 
 
 def _loads_command(study: OptimisationStudy, design: Path) -> str:

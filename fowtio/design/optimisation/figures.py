@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import numpy as np
 import scipy
 
-from fowtio.design.optimisation.run import OptimisationResult
+from fowtio.design.optimisation.results import OptimisationResult
 from fowtio.design.optimisation.sensitivity import Findings
 from fowtio.design.optimisation.tables import dimension_label, label, name_in_sentence, unit
 from fowtio.report.chart import (

@@ -12,7 +12,7 @@ from fowtio.design.optimisation import tables
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import needed_cases
-from fowtio.design.optimisation.run import OptimisationResult, StageResult, relative_values
+from fowtio.design.optimisation.results import OptimisationResult, StageResult, relative_values
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, Shown
 from fowtio.design.optimisation.statements import (
     OF_THESIS,
@@ -22,6 +22,7 @@ from fowtio.design.optimisation.statements import (
     sensitivity_statement,
     signed,
     stage_verdict,
+    unfinished_verdict,
 )
 from fowtio.design.optimisation.tables import label, percent, unit
 from fowtio.design.optimisation.verification import LEAST_MARGIN
@@ -30,7 +31,7 @@ from fowtio.lifetime.verdict.criteria import verdict_table
 from fowtio.lifetime.verdict.report import criterion_data, next_steps
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
-from fowtio.report.table import Table, number
+from fowtio.report.table import Table, number, table_of
 from fowtio.results.checks import all_alerts
 from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
 
@@ -81,6 +82,13 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         for name, shown in findings.shown.items():
             directions = shown.loads.directions.statement(shown.loads.loads.all_cases)
             summary += [_verdict_table(name, shown), directions, next_steps(shown.loads)]
+    on_cover: list[Block] = [*outcomes, *(summary if result.study.hull else ())]
+    if result.unfinished:
+        notice, leader = unfinished_verdict(result.unfinished), tables.leader_table(result)
+        verdicts.insert(0, notice)
+        lead.insert(0, f"{notice.title} {notice.reason}")
+        on_cover.insert(0, leader)
+        summary.insert(0, leader)
     return Document(
         name="optimisation",
         title=result.study.title,
@@ -89,13 +97,13 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             origin=f"Optimisation file {result.study.path.name}",
             verdicts=verdicts,
             one_page=result.study.hull is not None,
-            tables=[*outcomes, *(summary if lead else ())],
+            tables=on_cover,
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
         lead="\n\n".join(lead),
         summary=summary,
-        passed=all(stage.passes for stage in result.stages.values()),
+        passed=not result.unfinished and all(stage.passes for stage in result.stages.values()),
         sections=_sections(result, findings, sheets),
         sheets=list(sheets.items()),
         drawings=lambda: _drawings(result, findings),
@@ -106,6 +114,8 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
 def _verdict_table(name: str, shown: Shown) -> Table:
     table = verdict_table(shown.loads.criteria.values(), lambda case: case.name)
     count = with_count(len(shown.loads.loads.all_cases), "load case")
+    if shown.verification and shown.verification.lacks_shutdowns:
+        count += ", without shutdowns"
     return replace(table, name=f"verdict_{name}", title=f"Stage {name}: design verdict in {count}")
 
 
@@ -166,7 +176,13 @@ def _verdict_alerts(shown: Shown) -> Iterator[Alert]:
 def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, list[Table]]:
     """Return all tables by the sheet of the workbook that they stand in."""
     stages = {f"Stage {n}": _stage_tables(result, findings, n) for n in result.stages}
+    unfinished: dict[str, list[Table]] = {}
+    if result.unfinished:
+        notice = unfinished_verdict(result.unfinished)
+        state = table_of("unfinished", "State", {"Search": [f"{notice.title} {notice.reason}"]})
+        unfinished["Unfinished"] = list(filter(None, [state, tables.leader_table(result)]))
     return {
+        **unfinished,
         "Optima": [
             tables.optima_table(result, findings),
             tables.search_table(result),
@@ -232,7 +248,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
             # Equal ends of a range are written once.
             change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in value_ends))
             value_range = " to ".join(dict.fromkeys(map(number, value_ends)))
-            best = "optimum" if stage.passes else "not passed"
+            best = "best so far" if result.unfinished else "optimum"
+            best = best if stage.passes else "not passed"
             kind = best if stage.best is not None else f"{len(values)} picks"
             cards.append(
                 Card(
@@ -242,6 +259,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
                 )
             )
     searches = [search for stage in result.stages.values() for search in stage.rounds or [stage]]
+    if not searches:
+        return cards
     total = sum(len(search.archive.violation) for search in searches)
     cards.append(
         Card(
@@ -261,6 +280,7 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
     return {
         "file": result.study.path,
         "title": result.study.title,
+        "finished": result.unfinished is None,
         "settings": result.model.settings,
         "reference": {
             **_dimensions(result, findings.reference.design),
@@ -350,6 +370,7 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
     sensitivities = findings.sensitivities.get(name, ())
     return {
         "verdict": stage_verdict(result, findings, name),
+        "lacks_shutdowns": bool(stage.verification and stage.verification.lacks_shutdowns),
         "criteria": [criterion_data(row) for row in shown.loads.criteria.values()],
         "active": active_limits(stage),
         "rounds": [_design(result, r, r.shown) | {"passes": r.passes} for r in stage.rounds],

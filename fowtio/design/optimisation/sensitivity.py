@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import Verdict
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import evaluate
-from fowtio.design.optimisation.run import OptimisationResult, StageResult
+from fowtio.design.optimisation.results import OptimisationResult, StageResult
 from fowtio.design.optimisation.verification import Verification
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.progress import log
@@ -127,13 +127,16 @@ def findings_of(result: OptimisationResult) -> Findings:
             kind = f"pick {1 + list(stage.picks).index(stage.shown)}"
         else:
             kind = "optimum" if is_feasible or stage.passes else "closest design"
+        if result.unfinished and result.unfinished.stage is stage.stage:
+            kind = "best so far" if stage.passes else "last verified"
         design = stage.model.design(stage.archive.designs[stage.shown])
         if stage.verification:
             design = replace(design, verified_loads=stage.verification.loads)
         shown[name] = Shown(
             label=f"{name}, {kind}", analysed=design, verification=stage.verification
         )
-        if stage.best is not None and is_feasible and stage.stage.method != "slopes":
+        has_optimum = stage.best is not None and is_feasible and not result.unfinished
+        if has_optimum and stage.stage.method != "slopes":
             log.info(f"varying each variable about the optimum of stage {name}")
             stage_sensitivities[name] = sensitivities(result, name)
     return Findings(reference=reference, shown=shown, sensitivities=stage_sensitivities)

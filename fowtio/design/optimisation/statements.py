@@ -7,10 +7,11 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import FAILED, PASSED, Verdict, first_few
+from fowtio.alerts import ATTENTION, FAILED, Verdict, first_few, with_count
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
-from fowtio.design.optimisation.run import OptimisationResult, StageResult, why_infeasible
+from fowtio.design.optimisation.results import OptimisationResult, StageResult, Unfinished
+from fowtio.design.optimisation.rounds import why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
 from fowtio.design.optimisation.tables import (
     bound,
@@ -34,12 +35,22 @@ SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as sligh
 def stage_verdict(result: OptimisationResult, findings: Findings, name: str) -> Verdict:
     """Return the design verdict of a stage's design, unless it violates another constraint."""
     stage, verdict = result.stages[name], findings.shown[name].verdict
-    if verdict.result == PASSED and not stage.passes:
-        reason = f"it meets the design criteria, but {'; '.join(stage.violations)}."
+    if (check := stage.verification) and check.meets_criteria and stage.violations:
+        reason = f"it has {'; '.join(stage.violations)}. Apart from that, {verdict.reason}"
         verdict = Verdict(result=FAILED, title="The design fails:", reason=reason)
     if len(result.stages) == 1:
         return verdict
     return replace(verdict, title=f"Stage {name}. {verdict.title}")
+
+
+def unfinished_verdict(unfinished: Unfinished) -> Verdict:
+    """Return the notice that a search has not ended."""
+    reason = f"stage {unfinished.stage.name} has not ended."
+    if unfinished.archive and unfinished.leader is not None:
+        designs = with_count(len(unfinished.archive.violation), "design")
+        reason += f" Its present search has tried {designs}, and has verified none."
+    reason += " If the command was interrupted, repeat it to continue."
+    return Verdict(result=ATTENTION, title="The search is unfinished:", reason=reason)
 
 
 def outcome_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
@@ -49,7 +60,8 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
     text = f"The design costs {cost:.3f} M€, against {start:.3f} M€ of the starting design"
     text += f" ({signed(percent(cost, start))})."
     text += f" {_largest_costs(findings.shown[name].analysed.cost_items)}"
-    if not (stage.passes or stage.archive.feasible[stage.shown]):
+    is_final = not (result.unfinished and result.unfinished.stage is stage.stage)
+    if is_final and not (stage.passes or stage.archive.feasible[stage.shown]):
         text += (
             " This design only comes closest, because"
             f" {why_infeasible(stage.archive, stage.constraints)}. Vary what the next steps name,"

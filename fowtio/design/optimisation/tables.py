@@ -9,14 +9,14 @@ import numpy as np
 
 from fowtio.alerts import VERDICTS
 from fowtio.design.optimisation.archive import constraint_text, failed_constraints
-from fowtio.design.optimisation.criteria import utilisations
-from fowtio.design.optimisation.run import (
+from fowtio.design.optimisation.results import (
     OptimisationResult,
     StageResult,
     relative_values,
     shown_quantities,
 )
 from fowtio.design.optimisation.sensitivity import Findings
+from fowtio.design.optimisation.verification import Verification
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, split_name
 from model.sizing.space import DesignVariable
@@ -259,11 +259,39 @@ def rounds_table(result: OptimisationResult, name: str) -> Table:
         "Designs [:.0f]": [float(len(r.archive.violation)) for r in rounds],
         **dimension_cells(np.array([check.dimensions for check in checks]), result.dimensions),
         **quantity_cells(stage.stage.objectives, lambda n: [r.value(n) for r in rounds]),
-        "Largest utilisation [:.2f]": [max(utilisations(c.loads).values()) for c in checks],
+        "Largest utilisation [:.2f]": [
+            max(v for n, v in c.values.items() if n in CRITERIA) for c in checks
+        ],
+        "Load cases": list(map(_scope, checks)),
         "Verdict": [VERDICTS[check.verdict.result] for check in checks],
     }
-    note = "The utilisation is that in all load cases, with the largest effect of known deficits."
+    note = (
+        "The utilisation includes the largest effect of known deficits. Shutdowns are simulated"
+        " only for the best design that passes everything else."
+    )
     return table_of(f"rounds_{name}", f"Stage {name}: verified designs", cells, note)
+
+
+def _scope(check: Verification) -> str:
+    """Return which load cases a verdict has."""
+    if check.is_coarse:
+        return "coarse"
+    return "without shutdowns" if check.lacks_shutdowns else "all"
+
+
+def leader_table(result: OptimisationResult) -> Table | None:
+    """Return the best design of a search that has not been verified; None if there is none."""
+    unfinished = result.unfinished
+    if unfinished is None or unfinished.archive is None or unfinished.leader is None:
+        return None
+    archive, rows = unfinished.archive, [unfinished.leader]
+    cells: Cells = {
+        "In the search": [archive.reason[unfinished.leader] or "feasible"],
+        **dimension_cells(archive.designs[rows], result.dimensions),
+        **quantity_cells(unfinished.stage.objectives, lambda n: archive.value(n, rows)),
+    }
+    title = f"Stage {unfinished.stage.name}: best design of the present search, not verified"
+    return table_of("unverified", title, cells)
 
 
 def search_table(result: OptimisationResult) -> Table:

@@ -31,6 +31,8 @@ from model.describe import brief_repr
 from model.sizing.quantities import CRITERIA, quantity_value, split_name
 
 LEAST_MARGIN = 0.05  # of the speed loop; half of the modulus margin at which a tuning aims
+NO_SHUTDOWNS = "The shutdowns were not simulated, so the extreme loads may be higher."
+_COARSE = "The site's conditions were only sampled coarsely."
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -60,7 +62,8 @@ class Verification:
 
     `values` holds its utilisations and its cost in all load cases, and the other constrained
     quantities with its final controller and coefficients. A verdict that `is_coarse` has wide bins
-    of the site's conditions, and only corrects the search.
+    of the site's conditions, and only corrects the search. One that `lacks_shutdowns` omits these
+    load cases of the site. Neither is ever a pass.
     """
 
     dimensions: np.ndarray
@@ -68,11 +71,23 @@ class Verification:
     loads: FatigueStudy
     values: Mapping[str, float]
     is_coarse: bool = False
+    lacks_shutdowns: bool = False
 
     __repr__ = brief_repr
 
     @property
     def verdict(self) -> Verdict:
+        """The design verdict, which says what it omits."""
+        verdict = self._in_solved_cases
+        omissions = [_COARSE] if self.is_coarse else []
+        omissions += [NO_SHUTDOWNS] if self.lacks_shutdowns else []
+        if omissions and verdict.result == PASSED:
+            reason = f"in the load cases that were solved, {verdict.reason}"
+            verdict = Verdict(result=ATTENTION, title="The verdict is incomplete:", reason=reason)
+        return replace(verdict, reason=" ".join([verdict.reason, *omissions]))
+
+    @property
+    def _in_solved_cases(self) -> Verdict:
         """That of the loads, unless the speed loop is unstable or could not be checked."""
         verdict = self.loads.verdict
         if verdict.result == FAILED or self.study.margin > 0:
@@ -88,8 +103,18 @@ class Verification:
         """Whether the verdict is a pass."""
         return self.verdict.result == PASSED
 
-    def corrected_designs(self) -> HullFileDesigns:
-        """Return designs for a further search, which judges this one as all load cases do."""
+    @property
+    def meets_criteria(self) -> bool:
+        """Whether it would be a pass if no load case were omitted."""
+        return self._in_solved_cases.result == PASSED
+
+    def corrected_designs(self, shutdown_factors: Mapping[str, float]) -> HullFileDesigns:
+        """Return designs for a further search, which judges this one as all load cases do.
+
+        If it lacks the shutdowns, the factors by which they raised the quantities of an earlier
+        winner stand for them.
+        """
+        omitted = shutdown_factors if self.lacks_shutdowns else {}
         designs = self.study.designs
         basis = governing_basis(designs.basis, self.loads)
         in_few = replace(designs, verified_basis=basis).design(self.dimensions)
@@ -97,7 +122,7 @@ class Verification:
         few |= utilisations(in_few.lifetime, smooth=not basis.is_complete)
         # The rounding keeps the digest of the history, whatever the order of a sum.
         factors = {
-            name: float(f"{value / few[name]:.5g}")
+            name: float(f"{value * omitted.get(name, 1.0) / few[name]:.5g}")
             for name, value in self.values.items()
             if few.get(name)
         }
@@ -107,34 +132,46 @@ class Verification:
 
 
 def verify(
-    designs: HullFileDesigns,
-    name: str,
+    study: TunedStudy,
     dimensions: np.ndarray,
     history: Path,
     quantities: Sequence[str],
     *,
-    retune: bool,
     coarse: bool = False,
+    shutdowns: bool = False,
 ) -> Verification:
-    """Write a design into the folder `history`, and judge it; see `tuned_study`."""
+    """Judge the design of a study, with or without the `shutdowns` of its site.
+
+    The folder `history` keeps the load cases, so that a verdict with the shutdowns solves only
+    what one without them has left.
+    """
+    designs = study.designs
     optimisation = designs.study
-    with_bem = optimisation.coefficients == "bem"
-    study = tuned_study(designs, name, dimensions, history, retune=retune, with_bem=with_bem)
     model = build(load(study.path))
-    with prefixed("coarse verdict" if coarse else "verdict"):
+    all_cases = designs.design_cases(model, coarse=coarse) if optimisation.site else ()
+    stationary = tuple(case for case in all_cases if not case.shutdown)
+    # If shutdowns are the only design load cases, no extreme can be judged without them.
+    can_wait = any(case.safety for case in stationary)
+    cases = stationary if can_wait and not shutdowns else all_cases
+    with prefixed("shutdowns" if shutdowns else "coarse verdict" if coarse else "verdict"):
         loads = fatigue_study(
             model,
             optimisation.site,
-            cases=designs.design_cases(model, coarse=coarse) if optimisation.site else None,
+            cases=cases or None,
             settings=fatigue_settings(optimisation),
             work=Work(folder=path_inside(history, "load_cases")),
         )
-    design = replace(study.designs, bem_folder=study.bem_folder).design(dimensions)
+    design = replace(designs, bem_folder=study.bem_folder).design(dimensions)
     design = replace(design, verified_loads=loads)
     values = {name: quantity_value(design, name) for name in quantities if name not in CRITERIA}
     values |= utilisations(loads)
     return Verification(
-        dimensions=dimensions, study=study, loads=loads, values=values, is_coarse=coarse
+        dimensions=dimensions,
+        study=study,
+        loads=loads,
+        values=values,
+        is_coarse=coarse,
+        lacks_shutdowns=len(cases) < len(all_cases),
     )
 
 

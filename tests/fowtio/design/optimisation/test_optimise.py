@@ -16,7 +16,8 @@ from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.evaluate import evaluate
 from fowtio.design.optimisation.file import FrequencyBand, load_optimisation
 from fowtio.design.optimisation.genetic import algorithm_of, evolve
-from fowtio.design.optimisation.run import designs_of, optimise_study, relative_values
+from fowtio.design.optimisation.results import relative_values
+from fowtio.design.optimisation.run import designs_of, optimise_study
 from fowtio.design.optimisation.search import pareto_front, polish, search
 from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.parallel import workers

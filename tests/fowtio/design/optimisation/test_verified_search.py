@@ -199,7 +199,7 @@ def test_without_a_passing_design_the_status_is_3(cli, tmp_path):
 @pytest.mark.slow
 def test_the_rounds_end_when_a_design_wins_again(cli, tmp_path, monkeypatch):
     """The strongest tower misses its life, but is taken to be close enough for another round."""
-    monkeypatch.setattr("fowtio.design.optimisation.run._ROOM", 1e3)
+    monkeypatch.setattr("fowtio.design.optimisation.rounds._ROOM", 1e3)
     monkeypatch.delenv("FOWTIO_REUSE")  # the constant enters no stored value
     status, found = search(cli, tmp_path, thickest=0.025)
     assert (status, found["stages"]["best"]["verdict"]["result"]) == (3, fowtio.alerts.FAILED)
