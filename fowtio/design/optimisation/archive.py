@@ -11,11 +11,12 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import ArrayLike
 
+from fowtio.design.optimisation.labels import violated_limit
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.bounded import load_dataset
 from fowtio.formats.netcdf import write_dataset
 from fowtio.lazy import xr
-from model.sizing.quantities import Constraint, Evaluation
+from model.sizing.quantities import Evaluation
 from model.sizing.space import DesignSpace
 
 
@@ -187,26 +188,14 @@ class Archive:
         self._add(data["place"].values.astype(int), data["dimension"].values, evaluation)
 
 
-def constraint_text(constraint: Constraint) -> str:
-    """Return a constraint as `failed_constraints` names it."""
-    return f"{constraint.quantity} {constraint.relation} {constraint.limit:.4g}"
-
-
-def failed_constraints(
-    archive: Archive, constraints: Sequence[Constraint]
-) -> list[tuple[str, int]]:
+def failed_constraints(archive: Archive) -> list[tuple[str, int]]:
     """Return each reason of failure with its number of designs, the most frequent first."""
-    known = set(map(constraint_text, constraints))
     counts: Counter[str] = Counter()
     examples: dict[str, str] = {}
     varying = set()
     for text in filter(None, archive.reason):
-        # A violated constraint reads "QUANTITY ... is not RELATION LIMIT ...".
-        quantity = text.split(" ")[0]
-        _, _, requirement = text.partition(" is not ")
-        if bound := " ".join(requirement.split(" ")[:2]):  # relation and limit
-            constraint = f"{quantity} {bound}"
-            counts[constraint if constraint in known else quantity] += 1
+        if limit := violated_limit(text):
+            counts[limit] += 1
         else:
             # Other reasons are counted together if they differ only in their numbers.
             first = examples.setdefault(re.sub(r"-?\d[\d.e+-]*", "", text), text)

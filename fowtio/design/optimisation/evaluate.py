@@ -15,6 +15,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.design.optimisation.design import Design, analyse_together
 from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.file import OptimisationStudy
+from fowtio.design.optimisation.labels import violation_text
 from fowtio.errors import CaseError, FowtioError
 from model.sizing.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
 
@@ -72,7 +73,7 @@ class _DesignOutcome:
         if violated := [(c, value) for c, value in known if c.excess(value) != 0]:
             excess = np.nan_to_num([c.excess(value) for c, value in violated], nan=1.0)
             self.violation = min(weight * (1 + excess.sum()), IMPOSSIBLE / 2)
-            self.reason = Constraint.reason(*violated[0])
+            self.reason = violation_text(*violated[0])
 
 
 def _evaluate_chunk(

@@ -1,16 +1,17 @@
-"""Figures of an optimisation: search history, Pareto fronts and the hulls of the optima."""
+"""Figures of an optimisation: search history, Pareto fronts and the optima to scale."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
+from dataclasses import replace
 
 import numpy as np
 import scipy
 
+from fowtio.design.optimisation.labels import dimension_label, label, name_in_sentence, unit
 from fowtio.design.optimisation.results import OptimisationResult
-from fowtio.design.optimisation.sensitivity import Findings
-from fowtio.design.optimisation.tables import dimension_label, label, name_in_sentence, unit
+from fowtio.design.optimisation.sensitivity import Findings, Shown
 from fowtio.report.chart import (
     BLUE,
     DASHED,
@@ -29,6 +30,9 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.drawing import Drawing
+from fowtio.results.scene.drawing import draw_scene
+from fowtio.results.scene.geometry import Scene
+from fowtio.results.scene.hull import member_hull
 from model.sizing.hull import Member
 
 _WIDTH = 440.0  # of two panels in a row [px]
@@ -41,6 +45,8 @@ def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing
             yield evolution(result, name)
         if len(stage.front):
             yield pareto(result, name)
+    for name, shown in findings.shown.items():
+        yield system(name, shown)
     yield hulls(findings)
 
 
@@ -138,6 +144,20 @@ def pareto(result: OptimisationResult, name: str) -> Drawing:
         caption="Non-dominated designs (Pareto front).",
         figure=Chart(panels=panels, columns=1),
     )
+
+
+def system(name: str, shown: Shown) -> Drawing:
+    """Return the design of a stage with its tower, rotor and moorings."""
+    model = shown.loads.loads.model
+    scene = Scene(
+        structure=model.structure,
+        shape=member_hull(shown.analysed.floater.hull.members),
+        mooring=model.mooring,
+        depth=model.depth,
+        aerodynamics=model.aerodynamics,
+    )
+    title = f"Stage {name}: hull, turbine and mooring lines"
+    return replace(draw_scene(scene), name=f"system_{name}", group="designs", title=title)
 
 
 def hulls(findings: Findings) -> Drawing:

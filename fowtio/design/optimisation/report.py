@@ -12,6 +12,8 @@ from fowtio.design.optimisation import tables
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import needed_cases
+from fowtio.design.optimisation.labels import label, unit
+from fowtio.design.optimisation.limits import Bound, Explanation
 from fowtio.design.optimisation.results import OptimisationResult, StageResult, relative_values
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, Shown
 from fowtio.design.optimisation.statements import (
@@ -24,7 +26,7 @@ from fowtio.design.optimisation.statements import (
     stage_verdict,
     unfinished_verdict,
 )
-from fowtio.design.optimisation.tables import label, percent, unit
+from fowtio.design.optimisation.tables import percent
 from fowtio.design.optimisation.verification import LEAST_MARGIN
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.verdict.criteria import verdict_table
@@ -55,8 +57,10 @@ _UNITS = {
     "frequencies": "Hz",
     "duration": "s",
     **dict.fromkeys(("evaluations", "feasible", "designs"), "designs"),
-    **dict.fromkeys(("limit", "value"), "that of its quantity"),
-    "objective": "that of the stage's objective",
+    **dict.fromkeys(("limit", "value", "relaxed_by"), "that of its quantity"),
+    **dict.fromkeys(("objective", "saving"), "that of the stage's objective"),
+    **dict.fromkeys(("variable_value", "widened_by"), "that of its variable"),
+    "unexplained": "-",
     "cost_items": "EUR",
     "quantity": "that of its cost item",
     "price": "EUR per unit of its cost item",
@@ -73,6 +77,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
     verdicts = [stage_verdict(result, findings, name) for name in result.stages]
     lead = [f"{verdict.title} {verdict.reason}" for verdict in verdicts]
     summary: list[Block] = [replace(optima, whole=True)]
+    summary += [tables.limits_table(result, n, why) for n, why in findings.explanations.items()]
     if result.study.hull is None:
         outcomes = [OF_THESIS]
         lead, summary = [], [*summary, searches, " ".join([OF_THESIS, *lead])]
@@ -186,6 +191,7 @@ def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, 
         "Optima": [
             tables.optima_table(result, findings),
             tables.search_table(result),
+            *(tables.limits_table(result, n, why) for n, why in findings.explanations.items()),
             *(_verdict_table(name, shown) for name, shown in findings.shown.items()),
         ],
         **stages,
@@ -215,10 +221,10 @@ def _sections(
     result: OptimisationResult, findings: Findings, sheets: dict[str, list[Table]]
 ) -> list[Section]:
     """Return the sections of the report; `sheets` has its tables, as from `_report_tables`."""
-    optima, searches, *verdicts = sheets["Optima"]
+    optima, searches, *of_designs = sheets["Optima"]
     title = "Optima and reference design"
-    not_on_cover = () if result.study.hull else (optima, *verdicts)
-    sections = [Section(title, (*not_on_cover, Figures(["hulls"]), searches))]
+    not_on_cover = () if result.study.hull else (optima, *of_designs)
+    sections = [Section(title, (*not_on_cover, Figures(group="designs"), searches))]
     for name, stage in result.stages.items():
         group = sheets[f"Stage {name}"]
         # The last tables are folded away: the failures and, if there is one, the Pareto front.
@@ -280,7 +286,6 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
     return {
         "file": result.study.path,
         "title": result.study.title,
-        "finished": result.unfinished is None,
         "settings": result.model.settings,
         "reference": {
             **_dimensions(result, findings.reference.design),
@@ -293,7 +298,6 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
         "units": {
             **_UNITS,
             **result.dimensions,
-            "variable_value": "that of its variable",
             "values": {n: _si_unit(n) for n in sorted(result.quantities)},
         },
     }
@@ -373,6 +377,7 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "lacks_shutdowns": bool(stage.verification and stage.verification.lacks_shutdowns),
         "criteria": [criterion_data(row) for row in shown.loads.criteria.values()],
         "active": active_limits(stage),
+        "limits": _limits(definition.objectives[0], findings.explanations.get(name)),
         "rounds": [_design(result, r, r.shown) | {"passes": r.passes} for r in stage.rounds],
         "method": definition.method,
         "objectives": definition.objectives,
@@ -387,16 +392,38 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "seed": definition.seed,
         "seconds": stage.seconds,
         "constraints": [_constraint(c, stage) for c in stage.constraints],
-        "failures": [
-            {"reason": text, "designs": n}
-            for text, n in failed_constraints(archive, stage.constraints)
-        ],
+        "failures": [{"reason": text, "designs": n} for text, n in failed_constraints(archive)],
         "pareto": list(pareto.values()),
         "picks": [pareto[row] for row in stage.picks],
         "sensitivity": [_sensitivity(definition.objectives[0], m) for m in sensitivities],
         **_checked(shown.analysed),
         **_cost(shown),
     }
+
+
+def _limits(objective: str, explanation: Explanation | None) -> dict | None:
+    """Return the active limits with what relaxing each would save, as data for the JSON file."""
+    if explanation is None:
+        return None
+    constraints, bounds = [], []
+    for relaxation in explanation.relaxations:
+        limit, saving = relaxation.of, _si(objective, relaxation.saving)
+        if isinstance(limit, Bound):
+            side = "upper" if limit.is_upper else "lower"
+            where = {"variable": limit.variable.name, "side": side}
+            bounds.append(where | {"widened_by": relaxation.step, "saving": saving})
+            continue
+        constraints.append(
+            {
+                "quantity": limit.quantity,
+                "parts": [part.quantity for part in relaxation.parts],
+                "holds_up": [variable.name for variable in relaxation.holds_up],
+                "holds_down": [variable.name for variable in relaxation.holds_down],
+                "relaxed_by": _si(limit.quantity, relaxation.step),
+                "saving": saving,
+            }
+        )
+    return {"constraints": constraints, "bounds": bounds, "unexplained": explanation.unexplained}
 
 
 def _constraint(constraint: Constraint, stage: StageResult) -> dict:

@@ -12,6 +12,7 @@ from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.file import OptimisationStudy, Stage
+from fowtio.design.optimisation.labels import violation_text
 from fowtio.design.optimisation.slopes import Slopes
 from fowtio.design.optimisation.verification import Verification
 from model.describe import brief_repr
@@ -100,7 +101,7 @@ class StageResult:
             if c not in self.model.constraints or c.quantity == TOWER_FIT
         )
         pairs = ((c, values.get(c.quantity, np.nan)) for c in own if values)
-        return [c.reason(value) for c, value in pairs if c.excess(value)]
+        return [violation_text(c, value) for c, value in pairs if c.excess(value)]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -18,6 +18,7 @@ from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
 from fowtio.design.optimisation.file import Stage
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.optimisation.labels import name_in_sentence, unit
 from fowtio.design.optimisation.results import (
     StageResult,
     ideal_distance,
@@ -189,8 +190,8 @@ class StageSearch:
         check = verify(study, winner, self.history, names, coarse=coarse, shutdowns=shutdowns)
         result = replace(result, verification=check)
         objective, verdict = self.stage.objectives[0], check.verdict
-        text = f"{objective} {result.value(objective):.4g}. {verdict.title} {verdict.reason}"
-        log.log(RESULT, text)
+        text = f"{name_in_sentence(objective)} {result.value(objective):.4g} {unit(objective)}"
+        log.log(RESULT, f"{text.rstrip()}. {verdict.title} {verdict.reason}")
         return result
 
     def _search(self, model: DesignModel, start: np.ndarray) -> StageResult:
@@ -303,7 +304,7 @@ def _result(
     if not archive.feasible[members].any():
         search_best = best = int(members[archive.violation[members].argmin()])
         if study.hull is None or archive.violation[best] >= IMPOSSIBLE:
-            message = f"stage {stage.name}: {why_infeasible(archive, constraints)}"
+            message = f"stage {stage.name}: {why_infeasible(archive)}"
             raise CheckError([Alert(severity=ERROR, code="no_design", message=message)])
     elif len(stage.objectives) == 1:
         search_best = best = archive.best(objective, members)
@@ -331,12 +332,10 @@ def _result(
     )
 
 
-def why_infeasible(archive: Archive, constraints: Sequence[Constraint]) -> str:
+def why_infeasible(archive: Archive) -> str:
     """Return the most frequent faults of a search without a feasible design."""
-    faults = (
-        f"{n} first fail at {what}" for what, n in failed_constraints(archive, constraints)[:4]
-    )
-    return f"no design is feasible; of {len(archive.violation)} designs {'; '.join(faults)}"
+    faults = "; ".join(f"{count} with {fault}" for fault, count in failed_constraints(archive)[:4])
+    return f"no design is feasible. Of {len(archive.violation)} designs, these fail first: {faults}"
 
 
 def _picks(stage: Stage, front: np.ndarray, values: np.ndarray) -> np.ndarray:

@@ -8,6 +8,7 @@ from itertools import product
 import numpy as np
 
 from fowtio.design.optimisation.archive import Archive
+from fowtio.design.optimisation.labels import name_in_sentence
 from fowtio.errors import ModelError, install_hint
 from fowtio.progress import log
 from model.sizing.space import DesignSpace
@@ -69,7 +70,9 @@ def _progress_text(
     """Return a line on the latest of `total` generations, whose archive rows are `members`."""
     feasible = members[archive.feasible[members]]
     best = (
-        ", ".join(f"{n} {archive.value(n, feasible).min():.4g}" for n in objectives)
+        ", ".join(
+            f"{name_in_sentence(n)} {archive.value(n, feasible).min():.4g}" for n in objectives
+        )
         if len(feasible)
         else "none feasible yet"
     )
@@ -101,7 +104,7 @@ def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
         if best is None or not archive.value(objective, best) < archive.value(objective, row):
             break
         row = best
-        log.info(f"local search: {objective} {archive.value(objective, row):.5g}")
+        log.info(f"local search: {name_in_sentence(objective)} {archive.value(objective, row):.5g}")
     return row
 
 

@@ -10,6 +10,7 @@ import numpy as np
 from fowtio.alerts import Verdict
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.limits import Explanation, explain, is_active
 from fowtio.design.optimisation.results import OptimisationResult, StageResult
 from fowtio.design.optimisation.verification import Verification
 from fowtio.lifetime.verdict.study import FatigueStudy
@@ -18,7 +19,6 @@ from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
 
 OUTSIDE = "outside the stage's reduced space"
-NEAR = 0.02  # relative distance to its limit within which a constraint binds
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -101,11 +101,14 @@ class Findings:
         One design of every stage.
     sensitivities : dict of str to tuple of Sensitivity
         By stage, for stages with one objective.
+    explanations : dict of str to Explanation
+        By stage, for the local searches that have ended at a limit.
     """
 
     reference: Shown
     shown: dict[str, Shown]
     sensitivities: dict[str, tuple[Sensitivity, ...]]
+    explanations: dict[str, Explanation]
 
     @property
     def designs(self) -> tuple[Shown, ...]:
@@ -139,7 +142,13 @@ def findings_of(result: OptimisationResult) -> Findings:
         if has_optimum and stage.stage.method != "slopes":
             log.info(f"varying each variable about the optimum of stage {name}")
             stage_sensitivities[name] = sensitivities(result, name)
-    return Findings(reference=reference, shown=shown, sensitivities=stage_sensitivities)
+    explanations = {name: why for name, stage in result.stages.items() if (why := explain(stage))}
+    return Findings(
+        reference=reference,
+        shown=shown,
+        sensitivities=stage_sensitivities,
+        explanations=explanations,
+    )
 
 
 def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
@@ -227,7 +236,6 @@ def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constrain
 
     def binds(c: Constraint) -> bool:
         values = np.array([value for s in moved for value in s.of(c.quantity)])
-        is_near = c.slack(stage.value(c.quantity)) <= NEAR
-        return bool(is_near or np.any(c.excess(values[np.isfinite(values)]) > 0))
+        return is_active(stage, c) or bool(np.any(c.excess(values[np.isfinite(values)]) > 0))
 
     return tuple(filter(binds, stage.constraints))

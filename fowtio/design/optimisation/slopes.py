@@ -20,12 +20,16 @@ import numpy as np
 import scipy
 
 from fowtio.design.optimisation.archive import Archive
+from fowtio.design.optimisation.labels import name_in_sentence, violated_limit
 from fowtio.progress import log, silenced
 from model.sizing.quantities import Constraint
 from model.sizing.space import DesignSpace
 
 Slopes = Mapping[str, np.ndarray]
-"""By quantity, the slopes (variables,) of the objective and of the slack of each constraint."""
+"""By quantity, the slopes (variables,) of the objective and of the slack of each constraint.
+
+They are taken over the points of the `LogScale`; see also `objective_unit` and `slope_name`.
+"""
 
 _DIFFERENCE = 0.12  # of the range of a variable; a smaller step would measure the noise
 _SMALLEST_RADIUS = 0.01  # of the ranges
@@ -60,7 +64,7 @@ def descend(
     repairs : bool
         Whether to end at the first feasible design, which is then near the start.
     """
-    trials = _Trials(archive, objective, constraints, _LogScale.of(archive.space), budget)
+    trials = _Trials(archive, objective, constraints, LogScale.of(archive.space), budget)
     index, values, slopes = trials.begin(start, known or {})
     longest, setbacks = radius, 0
     radius = _SMALLEST_RADIUS if repairs else longest
@@ -105,6 +109,21 @@ def descend(
     return dict(zip(trials.names, slopes.T, strict=True))
 
 
+def slope_name(constraint: Constraint) -> str:
+    """Return the key of a constraint in `Slopes`."""
+    return f"{constraint.quantity} {constraint.relation}"
+
+
+def objective_unit(archive: Archive, objective: str) -> float:
+    """Return a tenth of the first value of an objective that is not zero.
+
+    The slopes are those of asinh(objective / unit). Like the logarithm, its differences are
+    relative changes, but it also takes negative values.
+    """
+    sizes = np.abs(archive.value(objective))
+    return 0.1 * next((size for size in sizes if size > 0), 1.0)
+
+
 def _violation(values: np.ndarray) -> float:
     """Return the sum of the negative slacks, which follow the objective in the `values`."""
     return float(np.maximum(-values[1:], 0.0).sum())
@@ -115,7 +134,7 @@ def _merit(values: np.ndarray, penalty: float) -> float:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class _LogScale:
+class LogScale:
     """Converts grid indices to points whose coordinates run logarithmically from 0 to 1.
 
     Attributes
@@ -132,7 +151,7 @@ class _LogScale:
     bounds: np.ndarray
 
     @classmethod
-    def of(cls, space: DesignSpace) -> _LogScale:
+    def of(cls, space: DesignSpace) -> LogScale:
         """Return the scale of a space. A range that is not positive counts as that from 1 to 2."""
         last = space.counts - 1
         steps = np.maximum(last, 1)
@@ -158,7 +177,7 @@ class _LogScale:
 class _Planner:
     """The linear model about a design; `slopes` is (variables, values)."""
 
-    scale: _LogScale
+    scale: LogScale
     index: np.ndarray
     values: np.ndarray
     slopes: np.ndarray
@@ -213,14 +232,14 @@ class _Trials:
     archive: Archive
     objective: str
     constraints: Sequence[Constraint]
-    scale: _LogScale
+    scale: LogScale
     budget: int
     rows: list[int] = field(default_factory=list)
 
     @property
     def names(self) -> list[str]:
         """The names of the values."""
-        return [self.objective, *(f"{c.quantity} {c.relation}" for c in self.constraints)]
+        return [self.objective, *map(slope_name, self.constraints)]
 
     @property
     def can_renew(self) -> bool:
@@ -289,23 +308,16 @@ class _Trials:
                 archive.close_generation(np.unique(self.rows))
                 self._report(row)
         slacks = [c.slack(archive.value(c.quantity, rows)) for c in self.constraints]
-        return np.column_stack([self._scaled(archive.value(self.objective, rows)), *slacks])
-
-    def _scaled(self, objective: np.ndarray) -> np.ndarray:
-        """Return a measure of the objective whose differences are its relative changes.
-
-        The inverse hyperbolic sine is the logarithm for large values, but also takes negative ones.
-        """
-        known = np.abs(self.archive.value(self.objective, self.rows))
-        size = next((value for value in known if value > 0), 1.0)
-        return np.arcsinh(objective / (0.1 * size))
+        objective = archive.value(self.objective, rows) / objective_unit(archive, self.objective)
+        return np.column_stack([np.arcsinh(objective), *slacks])
 
     def _report(self, row: int) -> None:
         archive, objective = self.archive, self.objective
         best = archive.best(objective, np.array(self.rows))
         lowest = "none yet" if best is None else f"{archive.value(objective, best):.4g}"
-        state = archive.reason[row].partition(" is not")[0] or "feasible"
+        state = violated_limit(archive.reason[row]) or archive.reason[row] or "feasible"
         log.info(
-            f"design {len(self.rows)} of at most about {self.budget}; best {objective} {lowest};"
+            f"design {len(self.rows)} of at most about {self.budget};"
+            f" best {name_in_sentence(objective)} {lowest};"
             f" last {archive.value(objective, row):.4g}, {state}"
         )

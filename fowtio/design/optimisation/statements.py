@@ -9,20 +9,16 @@ import numpy as np
 
 from fowtio.alerts import ATTENTION, FAILED, Verdict, first_few, with_count
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.optimisation.labels import bound, lowered, name_in_sentence, variable_label
+from fowtio.design.optimisation.limits import active_constraints, reached_bounds
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
 from fowtio.design.optimisation.results import OptimisationResult, StageResult, Unfinished
 from fowtio.design.optimisation.rounds import why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
-from fowtio.design.optimisation.tables import (
-    bound,
-    lowered,
-    name_in_sentence,
-    percent,
-    variable_label,
-)
+from fowtio.design.optimisation.tables import active_label, percent
 from fowtio.lifetime.verdict.stability import stability_assumptions
 from model.sizing.cost import CostItem, total_cost
-from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, TOWER_FIT, level_of, split_name
+from model.sizing.quantities import LIFE, level_of, split_name
 
 OF_THESIS = (
     "These searches have the constraints of the source thesis, and not the design criteria. Drag,"
@@ -64,7 +60,7 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
     if is_final and not (stage.passes or stage.archive.feasible[stage.shown]):
         text += (
             " This design only comes closest, because"
-            f" {why_infeasible(stage.archive, stage.constraints)}. Vary what the next steps name,"
+            f" {why_infeasible(stage.archive)}. Vary what the next steps name,"
             " such as the tower and the chains, or widen the bounds."
         )
     elif not (stage.passes or result.study.must_pass):
@@ -88,20 +84,8 @@ def _largest_costs(items: Sequence[CostItem]) -> str:
 
 def active_limits(stage: StageResult) -> list[str]:
     """Return the constraints and the bounds of variables at which a stage's design lies."""
-    short = {name: lowered(text) for name, text in CRITERIA.items()}
-    short |= {BALLAST_RESERVE: "ballast for draft and trim", TOWER_FIT: "width below the tower"}
-    # A quantity that no variable changes limits nothing.
-    values = {c: stage.archive.value(c.quantity) for c in binding(stage, ())}
-    limiting = [c for c, v in values.items() if len(v) < 2 or np.nanmin(v) != np.nanmax(v)]
-    active = [short.get(c.quantity) or lowered(bound(c)) for c in limiting]
-    for variable, index in zip(
-        stage.space.variables, stage.archive.indices[stage.shown], strict=True
-    ):
-        last = variable.count - 1
-        if last and min(index, last - index) <= last / 100:
-            side = "lower" if 2 * index < last else "upper"
-            active.append(f"{side} bound of {lowered(variable_label(variable))}")
-    return active
+    limits = (*active_constraints(stage), *reached_bounds(stage))
+    return [lowered(active_label(limit)) for limit in limits]
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:

@@ -7,8 +7,21 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import VERDICTS
-from fowtio.design.optimisation.archive import constraint_text, failed_constraints
+from fowtio.alerts import VERDICTS, first_few
+from fowtio.design.optimisation.archive import failed_constraints
+from fowtio.design.optimisation.labels import (
+    RELATIONS,
+    bound,
+    dimension_label,
+    label,
+    limit_label,
+    lowered,
+    name_in_sentence,
+    part_label,
+    unit,
+    variable_label,
+)
+from fowtio.design.optimisation.limits import RELAXATION, Bound, Explanation, Relaxation
 from fowtio.design.optimisation.results import (
     OptimisationResult,
     StageResult,
@@ -17,68 +30,14 @@ from fowtio.design.optimisation.results import (
 )
 from fowtio.design.optimisation.sensitivity import Findings
 from fowtio.design.optimisation.verification import Verification
-from fowtio.report.table import ROW, Table, columns, number, table_of
-from model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, split_name
-from model.sizing.space import DesignVariable
+from fowtio.report.table import ROW, Table, columns, table_of
+from model.sizing.quantities import CRITERIA, Constraint, split_name
 
 CHECKED = ("frequency_margin", "anchor_use")
 """Quantities that are reported for the optima, but not computed for every design of a search."""
-DIMENSION_LABELS = {
-    "diameter": "Column diameter",
-    "radius": "Platform radius",
-    "draft": "Draft",
-    "anchor_radius": "Anchor radius",
-    "line_length": "Line length",
-}
-_LABELS = {
-    **{name: f"{criterion}, utilisation" for name, criterion in CRITERIA.items()},
-    "tower_moment": "Tower-base moment, μ + σ",
-    "tower_moment_mean": "Tower-base moment, μ",
-    "tower_moment_std": "Tower-base moment, σ",
-    "extreme_tower_moment": "Tower-base moment, expected maximum",
-    "offset_ratio": "Surge over depth",
-    "grounded_share": "Line on seabed",
-    "rest_grounded_share": "Line on seabed at rest",
-    "surge_std": "Surge, σ",
-    "heave_std": "Heave, σ",
-    "pitch_std": "Pitch, σ",
-    "tension_std": "Tension, σ",
-    "surge_peak": "Surge RAO peak",
-    "heave_peak": "Heave RAO peak",
-    "pitch_peak": "Pitch RAO peak",
-    "extreme_tension": "Tension, expected maximum",
-    "nacelle_acceleration_std": "Nacelle acceleration, σ",
-    "line_slack": "Line over straight distance",
-    "extreme_surge": "Surge, expected maximum",
-    "extreme_pitch": "Pitch, expected maximum",
-    "tension_use": "Maximum tension over MBL",
-    "anchor_use": "Anchor maximum over design load",
-    "tower_fit": "Tower base over the width below it",
-    "frequency_margin": "Tower frequency margin",
-    "equivalent_moment": "Tower-base moment, DEL",
-    "equivalent_tension": "Tension, DEL",
-}
-_UNITS = {"MEUR": "M€", "m2": "m²", "m/s2": "m/s²", "-": ""}
-_SIGNS = {"<=": "≤", ">=": "≥"}
+_ROUGH = 0.25  # unexplained fraction of the slopes from which savings are only rough
 _FORMATS = {"M€": "M€:.3f", "MN m": "MN m:.2f"}
 Cells = dict[str, Iterable]
-
-
-def label(name: str, case: bool = True) -> str:
-    """Return a quantity's name for reports, with its load case unless told not to."""
-    quantity, of = split_name(name)
-    text = _LABELS.get(quantity, quantity.replace("_", " ").capitalize())
-    return f"{text}, {of}" if of and case else text
-
-
-def lowered(text: str) -> str:
-    """Return a label for the middle of a sentence."""
-    return text[:1].lower() + text[1:]
-
-
-def name_in_sentence(name: str) -> str:
-    """Return a quantity's name for the middle of a sentence."""
-    return lowered(label(name))
 
 
 def _load_cases(names: Sequence[str]) -> set[str]:
@@ -96,20 +55,6 @@ def case_note(names: Sequence[str]) -> str:
     )
 
 
-def unit(name: str) -> str:
-    """Return the unit of a quantity in reports."""
-    text = QUANTITIES[split_name(name)[0]].unit
-    return _UNITS.get(text, text)
-
-
-def bound(constraint: Constraint) -> str:
-    """Return a constraint in words."""
-    return (
-        f"{label(constraint.quantity)} {_SIGNS[constraint.relation]} {number(constraint.limit)}"
-        f" {unit(constraint.quantity)}".rstrip()
-    )
-
-
 def why(broken: Iterable[Constraint | str]) -> str:
     """Return constraints and sentences in one text."""
     return "; ".join(b if isinstance(b, str) else bound(b) for b in broken)
@@ -120,11 +65,6 @@ def percent(value: float | None, base: float | None) -> float | None:
     if value is None or base is None or not np.isfinite([value, base]).all() or base == 0:
         return None
     return float(100 * (value / base - 1))
-
-
-def dimension_label(name: str) -> str:
-    """Return the name of a dimension for reports."""
-    return DIMENSION_LABELS.get(name) or name.split(".")[-1].replace("_", " ").capitalize()
 
 
 def dimension_cells(designs: np.ndarray, dimensions: Mapping[str, str]) -> Cells:
@@ -210,7 +150,7 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     for constraint in stage.constraints:
         quantity = constraint.quantity
         value = stage.value(quantity)
-        limit = _SIGNS[constraint.relation], unit(quantity), constraint.limit
+        limit = RELATIONS[constraint.relation], unit(quantity), constraint.limit
         rows.append((label(quantity), *limit, value, margin(constraint, value)))
 
     heads = columns(
@@ -228,6 +168,72 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     )
 
 
+def active_label(limit: Constraint | Bound) -> str:
+    """Return the name of an active constraint or bound."""
+    if isinstance(limit, Constraint):
+        return limit_label(limit)
+    side = "Upper" if limit.is_upper else "Lower"
+    return f"{side} bound of {lowered(variable_label(limit.variable))}"
+
+
+def limits_table(result: OptimisationResult, name: str, explanation: Explanation) -> Table:
+    """Return what limits the design of a stage, and what relaxing each limit would save."""
+    stage = result.stages[name]
+    objective = stage.stage.objectives[0]
+    relaxations = explanation.relaxations
+    steps, factors = zip(
+        *(_shown_step(result, relaxation) for relaxation in relaxations), strict=True
+    )
+    savings = np.multiply(factors, [relaxation.saving for relaxation in relaxations])
+    heading, scale = ("k€:.1f", 1e3) if objective == "cost" else (unit(objective), 1.0)
+    size = abs(stage.value(objective))
+    cells: Cells = {
+        "Limit": list(map(_limit_with_parts, relaxations)),
+        "Keeps": list(map(_held_variables, relaxations)),
+        "Relaxed by": steps,
+        f"Saves [{heading}]": scale * savings,
+        "Saves [%:.2f]": [100 * saving / size if size else None for saving in savings],
+    }
+    note = (
+        f"The savings in {name_in_sentence(objective)} are estimated from the slopes of the search,"
+        " and apply to small changes. A limit that keeps nothing is only near."
+    )
+    title = f"Stage {name}: what limits the design"
+    if explanation.unexplained > _ROUGH:
+        title += " (rough estimates)"
+        note += " A better design may be near, because these limits do not balance all slopes."
+    return replace(table_of(f"limits_{name}", title, cells, note), whole=True)
+
+
+def _limit_with_parts(relaxation: Relaxation) -> str:
+    places = first_few(map(part_label, relaxation.parts)) if relaxation.parts else ""
+    return f"{active_label(relaxation.of)} ({places})" if places else active_label(relaxation.of)
+
+
+def _held_variables(relaxation: Relaxation) -> str:
+    sides = {"from falling": relaxation.holds_up, "from rising": relaxation.holds_down}
+    texts = (
+        f"{side}: {', '.join(lowered(variable_label(variable)) for variable in held)}"
+        for side, held in sides.items()
+        if held
+    )
+    return "; ".join(texts) or "nothing"
+
+
+def _shown_step(result: OptimisationResult, relaxation: Relaxation) -> tuple[str, float]:
+    """Return a relaxation in words, and its size in multiples of the `Relaxation.step`."""
+    limit, given = relaxation.of, result.study.limits
+    if isinstance(limit, Bound):
+        return f"{relaxation.step:.3g} {result.dimensions[limit.variable.name]}".rstrip(), 1.0
+    if limit.quantity == "offset_utilisation" and given.offset_limit:
+        return "1 m", 1 / (RELAXATION * given.offset_limit)
+    if limit.quantity == "heel_utilisation" and given.heel_limit:
+        return "1°", np.radians(1) / (RELAXATION * given.heel_limit)
+    if limit.quantity in CRITERIA:
+        return f"{100 * RELAXATION:g} %", 1.0
+    return f"{relaxation.step:.3g} {unit(limit.quantity)}".rstrip(), 1.0
+
+
 def margin(constraint: Constraint, value: float) -> float:
     """Return the margin to a constraint's limit in per cent of it, negative if violated."""
     over = constraint.limit - value if constraint.relation == "<=" else value - constraint.limit
@@ -237,12 +243,8 @@ def margin(constraint: Constraint, value: float) -> float:
 def failure_table(stage: StageResult) -> Table:
     """Return for what reason designs of a stage failed."""
     total, name = len(stage.archive.violation), stage.stage.name
-    words = {constraint_text(c): f"breaks {bound(c)}" for c in stage.constraints}
-    outcomes = [
-        ("feasible", int(stage.archive.feasible.sum())),
-        *failed_constraints(stage.archive, stage.constraints),
-    ]
-    rows = tuple((words.get(text, text), float(n), 100 * n / total) for text, n in outcomes)
+    outcomes = [("feasible", int(stage.archive.feasible.sum())), *failed_constraints(stage.archive)]
+    rows = tuple((text, float(n), 100 * n / total) for text, n in outcomes)
     heads = columns("Outcome | Designs [:.0f] | Fraction [%:.1f]")
     note = "A design counts under its first violation, in the order in which they are checked."
     title = f"Stage {name}: {total} designs evaluated"
@@ -370,13 +372,3 @@ def cost_table(findings: Findings) -> Table:
         cells[f"Share, {design.label} [%:.0f]"] = list(100 * costs / total)
     note = "An optimum is only as good as these prices. A CostFile gives others."
     return replace(table_of("cost", "Cost by item", cells, note), whole=True)
-
-
-def variable_label(variable: DesignVariable) -> str:
-    """Return a design variable for reports; one that is relative to another as a difference."""
-    text = dimension_label(variable.name)
-    return (
-        text
-        if variable.relative_to is None
-        else f"{text} less {lowered(dimension_label(variable.relative_to))}"
-    )

@@ -9,6 +9,7 @@ import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.labels import name_in_sentence, violation_text
 from fowtio.design.optimisation.run import designs_of
 from model.environment.current import Current
 from model.environment.sea import SeaState
@@ -162,7 +163,7 @@ def test_the_first_optimum_of_the_thesis_breaks_a_constraint_on_the_frequency_ma
     """Its tower mode lies just below 3P at 11 m/s, so the blades pass it at a lower speed."""
     limit = Constraint(quantity="frequency_margin:rated", relation=">=", limit=0.05)
     evaluation = evaluate(model, DESIGNS[1:2], [], [limit])
-    assert evaluation.reason[0].startswith("frequency_margin:rated")
+    assert evaluation.reason[0] == violation_text(limit, 0.0)
     design = model.design(DESIGNS[1])
     passing = 3 * design.result("rated").point.turbine.rotor_speed
     tower = design.natural_frequency("rated", "tower_fa1")
@@ -187,8 +188,8 @@ def test_infeasible_designs_carry_the_reason_and_are_not_analysed_further(model)
         Constraint(quantity="platform_mass", relation="<=", limit=4e4),
     ]
     found = evaluate(model, np.concatenate([DESIGNS, impossible]), ["tower_moment:storm"], limits)
-    assert found.reason[0].startswith("mean_pitch:rated")
-    assert found.reason[1].startswith("platform_mass")
+    assert found.reason[0].startswith(name_in_sentence("mean_pitch:rated"))
+    assert found.reason[1].startswith(name_in_sentence("platform_mass"))
     assert "straight distance" in found.reason[3]
     assert "outside the database" in found.reason[4]  # which the rest of its batch survives
     assert np.isnan(found.values[1, found.names.index("mean_pitch:rated")])

@@ -83,7 +83,7 @@ def test_designs_are_evaluated_from_rest_to_waves(model, reference):
     design = np.array(list(reference.dimensions.values()))
     found = evaluate(model, design[None], names, (high,))
     assert found.violation[0] > 0
-    assert found.reason[0].startswith("metacentric_height")
+    assert found.reason[0].startswith("metacentric height below 50 m")
     assert np.isnan(found.values[0, found.names.index("mean_pitch:rated")])
     narrow = design.copy()
     narrow[model.names.index("radius")] = 15.0

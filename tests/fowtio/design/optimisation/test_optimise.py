@@ -364,7 +364,7 @@ def test_no_feasible_design_says_what_it_fails_at(tuscany):
     never = ConstraintEntry(
         stage="all", quantity="metacentric_height", relation=">=", factor=1000.0, of=None, line=1
     )
-    with pytest.raises(CheckError, match="fail at metacentric_height >= 1000"):
+    with pytest.raises(CheckError, match="with metacentric height below 1000 m"):
         optimise_study(replace(small(tuscany), stages=(stage,), constraints=(never,)))
 
 

@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 from openpyxl import load_workbook
 
-from fowtio.design.optimisation import tables
+from fowtio.design.optimisation import labels, tables
 from fowtio.design.optimisation.file import FrequencyBand, load_optimisation
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.run import optimise_study
@@ -101,7 +101,8 @@ def test_report_workbook_and_figures_appear(result, findings, tmp_path):
     ).files
     assert all(f.is_file() and f.stat().st_size > 0 for f in files)
     stems = {f.stem for f in files if f.suffix == ".png"}
-    assert stems == {"pareto_pareto", "hulls", *(f"evolution_{stage}" for stage in result.stages)}
+    of_stages = {f"{kind}_{stage}" for kind in ("evolution", "system") for stage in result.stages}
+    assert stems == {"pareto_pareto", "hulls", *of_stages}
     text = unescape(next(f for f in files if f.suffix == ".html").read_text(encoding="utf-8"))
     for sentence in assumptions(result):
         assert sentence in text
@@ -119,7 +120,7 @@ def test_optima_table_holds_the_archive(result, findings):
         stage = result.stages[name]
         row = table.column("Design").index(f"{name}, optimum")
         for k, d in enumerate(DIMENSIONS):
-            assert table.column(tables.DIMENSION_LABELS[d])[row] == stage.optimum[k]
+            assert table.column(labels.DIMENSION_LABELS[d])[row] == stage.optimum[k]
         # The design is built again for the report, so only rounding differs.
         cost = stage.archive.value("cost", stage.best)
         assert table.column("Cost")[row] == pytest.approx(cost, rel=1e-9)
@@ -187,9 +188,9 @@ def test_two_bounds_on_one_quantity_are_counted_apart(result):
     limits = [c for c in stage.constraints if c.quantity == "cost"]
     loose, tight = sorted(limits, key=lambda c: -c.limit)
     reasons = [
-        loose.reason(loose.limit + 1),
-        tight.reason(tight.limit + 0.1),
-        tight.reason(tight.limit + 0.2),
+        labels.violation_text(loose, loose.limit + 1),
+        labels.violation_text(tight, tight.limit + 0.1),
+        labels.violation_text(tight, tight.limit + 0.2),
     ]
     kept, archive.reason = archive.reason, reasons + [""] * (len(archive.reason) - 3)
     try:
@@ -201,8 +202,8 @@ def test_two_bounds_on_one_quantity_are_counted_apart(result):
         )
     finally:
         archive.reason = kept
-    assert counted[f"breaks {tables.bound(loose)}"] == 1
-    assert counted[f"breaks {tables.bound(tight)}"] == 2
+    assert counted[labels.violated_limit(reasons[0])] == 1
+    assert counted[labels.violated_limit(reasons[1])] == 2
 
 
 def test_sensitivity_moves_one_variable_alone(result, findings):
@@ -234,11 +235,11 @@ def test_sensitivity_statement_names_what_hardly_matters(result, findings):
     for s in findings.sensitivities["fatigue"]:
         change = 100 * s.change("damage")
         slightly = bool(
-            re.search(rf"(^|; ){tables.lowered(tables.variable_label(s.variable))} \(", slight)
+            re.search(rf"(^|; ){labels.lowered(labels.variable_label(s.variable))} \(", slight)
         )
         assert slightly == (np.nanmax(np.abs(change)) < 0.5)
         assert (
-            bool(re.search(rf" with {tables.lowered(tables.variable_label(s.variable))}", much))
+            bool(re.search(rf" with {labels.lowered(labels.variable_label(s.variable))}", much))
             != slightly
         )
 
@@ -307,7 +308,7 @@ def test_every_design_of_a_small_space(grid_result, tmp_path, capsys):
         optimisation_document(grid_result, findings), tmp_path / "out", images=True
     ).files
     stems = {f.stem for f in files if f.suffix == ".png"}
-    assert stems == {"evolution_search", "hulls"}
+    assert stems == {"evolution_search", "system_search", "system_only", "hulls"}
     out = plain(optimisation_document(grid_result, findings))
     only = grid_result.stages["only"]
     assert out["stages"]["only"]["evaluations"] == 12
