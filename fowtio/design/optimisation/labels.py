@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from fowtio.alerts import first_few
 from fowtio.report.table import number
 from model.sizing.quantities import (
     BALLAST_RESERVE,
@@ -108,10 +111,12 @@ def limit_label(constraint: Constraint) -> str:
     return CRITERIA.get(constraint.quantity) or bound(constraint)
 
 
-def part_label(constraint: Constraint) -> str:
-    """Return the place to which a part of a constraint applies, such as a station of the tower."""
-    _, part = split_name(constraint.quantity)
-    return f"station {part}" if part.isdigit() else part
+def places_label(parts: Sequence[Constraint]) -> str:
+    """Return the places of some parts of a constraint: their names, or numbered stations."""
+    places = [split_name(part.quantity)[1] for part in parts]
+    if all(place.isdigit() for place in places):
+        return f"station{'s' if len(places) > 1 else ''} {', '.join(places)}"
+    return first_few(places)
 
 
 def violation_text(constraint: Constraint, value: float) -> str:

@@ -134,14 +134,15 @@ def explain(stage: StageResult) -> Explanation | None:
     # A limit pulls each variable towards the side on which it gains slack.
     is_own = np.array([[owner is limit for owner in owners] for limit in limits])
     pulls = (is_own * multipliers) @ np.array(normals)  # (limits, variables)
+    all_pulls = np.vstack([pulls, -gradient])
     per_scaled = np.hypot(stage.value(objective), objective_unit(archive, objective))  # 1 / asinh′
     prices = per_scaled * (is_own @ multipliers)  # of slack, in the unit of the objective
     relaxations = (
         Relaxation(
             of=limit,
             parts=tuple(part for part in parts.get(limit, ()) if part != limit),
-            holds_up=_held(variables, pull, pulls),
-            holds_down=_held(variables, -pull, -pulls),
+            holds_up=_held(variables, pull, all_pulls),
+            holds_down=_held(variables, -pull, -all_pulls),
             step=_step(limit),
             saving=float(price * _gained_slack(limit, stage)),
         )
@@ -154,7 +155,7 @@ def explain(stage: StageResult) -> Explanation | None:
 def _held(
     variables: Sequence[DesignVariable], pull: np.ndarray, pulls: np.ndarray
 ) -> tuple[DesignVariable, ...]:
-    """Return the variables of whose positive `pulls` (limits, variables) one `pull` is much."""
+    """Return the variables for which a `pull` is a large share of all positive `pulls` (k, v)."""
     least = np.maximum(_LEAST_SHARE * pulls.clip(min=0).sum(axis=0), _NOISE * np.abs(pulls).max())
     return tuple(
         variable for variable, is_held in zip(variables, pull > least, strict=True) if is_held

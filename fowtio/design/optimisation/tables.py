@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import VERDICTS, first_few
+from fowtio.alerts import VERDICTS
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.labels import (
     RELATIONS,
@@ -17,7 +17,7 @@ from fowtio.design.optimisation.labels import (
     limit_label,
     lowered,
     name_in_sentence,
-    part_label,
+    places_label,
     unit,
     variable_label,
 )
@@ -206,8 +206,8 @@ def limits_table(result: OptimisationResult, name: str, explanation: Explanation
 
 
 def _limit_with_parts(relaxation: Relaxation) -> str:
-    places = first_few(map(part_label, relaxation.parts)) if relaxation.parts else ""
-    return f"{active_label(relaxation.of)} ({places})" if places else active_label(relaxation.of)
+    text = active_label(relaxation.of)
+    return f"{text} ({places_label(relaxation.parts)})" if relaxation.parts else text
 
 
 def _held_variables(relaxation: Relaxation) -> str:
