@@ -94,9 +94,9 @@ def optimise_command(
     """Optimise hull and moorings.
 
     Writes a report, the history of the search, and the optima as studies with their decks. The
-    winner of a hull file is tuned and verified; if it does not pass, the exit status is 3. The report
-    is also written after each round and at an interruption, from which the same command continues.
-    The genetic algorithms need the extra "design".
+    winner of a hull file is tuned and verified; if it does not pass, the exit status is 3. The
+    report is also written after each round and at an interruption, from which the same command
+    continues. The genetic algorithms need the extra "design".
     """
     from fowtio.design.optimisation.command import run_optimisation
 

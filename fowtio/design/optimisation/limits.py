@@ -85,7 +85,12 @@ def is_active(stage: StageResult, constraint: Constraint) -> bool:
     return bool(np.any(constraint.slack(values) <= NEAR))
 
 
-def active_constraints(stage: StageResult) -> Iterator[Constraint]:
+def limits_of(stage: StageResult) -> list[Constraint | Bound]:
+    """Return the active constraints of a stage's design, and then the bounds at which it lies."""
+    return [*_active_constraints(stage), *_reached_bounds(stage)]
+
+
+def _active_constraints(stage: StageResult) -> Iterator[Constraint]:
     """Yield the active constraints of a stage's design, except those that no variable changes."""
     for constraint in stage.constraints:
         if is_active(stage, constraint):
@@ -95,7 +100,7 @@ def active_constraints(stage: StageResult) -> Iterator[Constraint]:
                 yield constraint
 
 
-def reached_bounds(stage: StageResult) -> Iterator[Bound]:
+def _reached_bounds(stage: StageResult) -> Iterator[Bound]:
     """Yield the bounds at which the variables of a stage's design lie."""
     indices = stage.archive.indices[stage.shown]
     for variable, index in zip(stage.space.variables, indices, strict=True):
@@ -113,11 +118,12 @@ def explain(stage: StageResult) -> Explanation | None:
     gradient = slopes[objective]
 
     # Each bound, and each active part of a constraint, has a row of slopes and gains some slack.
+    limits = limits_of(stage)
     parts: dict[Constraint | Bound, list[Constraint]] = {
-        constraint: [part for part in stage.model.parts_of(constraint) if is_active(stage, part)]
-        for constraint in active_constraints(stage)
+        limit: [part for part in stage.model.parts_of(limit) if is_active(stage, part)]
+        for limit in limits
+        if isinstance(limit, Constraint)
     }
-    limits: list[Constraint | Bound] = [*parts, *reached_bounds(stage)]
     owners: list[Constraint | Bound] = []
     normals = []
     for limit in limits:

@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import ATTENTION, FAILED, Verdict, first_few, with_count
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.labels import bound, lowered, name_in_sentence, variable_label
-from fowtio.design.optimisation.limits import active_constraints, reached_bounds
+from fowtio.design.optimisation.limits import limits_of
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
 from fowtio.design.optimisation.results import OptimisationResult, StageResult, Unfinished
 from fowtio.design.optimisation.rounds import why_infeasible
@@ -84,8 +84,7 @@ def _largest_costs(items: Sequence[CostItem]) -> str:
 
 def active_limits(stage: StageResult) -> list[str]:
     """Return the constraints and the bounds of variables at which a stage's design lies."""
-    limits = (*active_constraints(stage), *reached_bounds(stage))
-    return [lowered(active_label(limit)) for limit in limits]
+    return [lowered(active_label(limit)) for limit in limits_of(stage)]
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:

@@ -1,13 +1,10 @@
-"""The order of the verdicts of a stage, and the reports of an unfinished search."""
+"""The order of the verdicts of a stage, and what happens between its rounds."""
 
-import json
-import re
 from dataclasses import replace
 from types import SimpleNamespace
 
 import numpy as np
 import pytest
-from openpyxl import load_workbook
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
 from fowtio.design.optimisation import command, rounds
@@ -16,9 +13,8 @@ from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.rounds import StageSearch
 from fowtio.design.optimisation.verification import NO_SHUTDOWNS, Verification
 from fowtio.errors import FileInUseError
-from model.sizing.quantities import QUANTITIES, Constraint, Evaluation
+from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
-from tests.fowtio.design.optimisation.test_verified_search import HULL, search_file
 
 OFFSET = "offset_utilisation"
 COARSE, STATIONARY, SHUTDOWNS = (True, False), (False, False), (False, True)
@@ -121,42 +117,3 @@ def test_an_open_workbook_does_not_end_the_search(monkeypatch, tmp_path, caplog)
     monkeypatch.setattr(command, "_write_results", refuse)
     command._write_interim(None, tmp_path, None)
     assert "optimisation.xlsx" in caplog.text
-
-
-def interrupt(*_, **__):
-    raise KeyboardInterrupt
-
-
-def verdicts_of(report):
-    return re.findall(r'class="verdict (\w+)"', report.read_text(encoding="utf-8"))
-
-
-@pytest.mark.extended
-def test_an_interrupted_search_has_a_report_and_continues(cli, monkeypatch, tmp_path):
-    (tmp_path / "hull.toml").write_text(HULL)
-    (tmp_path / "few.opt").write_text(search_file())
-    out = tmp_path / "out"
-    words = "optimise", tmp_path / "few.opt", "-o", out, "--jobs", 1, "--no-figures", "--json"
-    for step in ("evaluate", "verify"):
-        with monkeypatch.context() as patch:
-            patch.setattr(rounds, step, interrupt)
-            assert cli(*words).code == 130
-        assert verdicts_of(out / "optimisation.html") == [ATTENTION]
-        cells = [
-            cell
-            for row in load_workbook(out / "optimisation.xlsx")["Unfinished"].values
-            for cell in row
-        ]
-        assert (0.055 in cells) == (step == "verify")
-        assert not (out / "designs").exists()
-
-    monkeypatch.setattr(rounds, "evaluate", interrupt)  # the history has all designs
-    done = cli(*words)
-    assert (done.code, verdicts_of(out / "optimisation.html")) == (0, [PASSED])
-    book = load_workbook(out / "optimisation.xlsx")
-    assert "Unfinished" not in book.sheetnames
-
-    failures = json.loads(done.out)["stages"]["best"]["failures"]
-    text = f"{(out / 'optimisation.html').read_text(encoding='utf-8')} {failures} {done.err}"
-    text += str([list(sheet.values) for sheet in book])
-    assert not [name for name in QUANTITIES if "_" in name and name in text]

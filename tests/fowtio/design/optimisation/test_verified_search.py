@@ -1,19 +1,23 @@
 """The search under the design verdict, and the verification of its winner."""
 
 import json
+import re
+from dataclasses import replace
 
 import numpy as np
 import pytest
+from openpyxl import load_workbook
 
 import fowtio
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.criteria import first_basis
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.slopes import descend
+from fowtio.lifetime import streaming
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.directions import Directions
 from model.sizing.cost import Prices, tower_cost
-from model.sizing.quantities import CRITERIA, Constraint, Evaluation
+from model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
 from model.sizing.tanks import Ballast, Tank
 
@@ -154,21 +158,61 @@ def test_inputs_that_would_give_a_false_pass_are_refused(tmp_path, in_hull, in_s
         fowtio.load_optimisation(tmp_path / "a.opt")
 
 
-def search(cli, folder, thickest):
+def optimise(cli, folder, thickest):
     (folder / "hull.toml").write_text(HULL)
     (folder / "few.opt").write_text(search_file(thickest))
-    done = cli("optimise", folder / "few.opt", "-o", folder / "out", "--jobs", 1, "--json")
+    return cli("optimise", folder / "few.opt", "-o", folder / "out", "--jobs", 1, "--json")
+
+
+def search(cli, folder, thickest):
+    done = optimise(cli, folder, thickest)
     assert done.code in (0, 3), done.err
     return done.code, json.loads(done.out)
 
 
+def interrupt(*_, **__):
+    raise KeyboardInterrupt
+
+
+def reported(folder):
+    """Return the results of the verdicts in a report, its text, and the cells of its workbook."""
+    page = (folder / "optimisation.html").read_text(encoding="utf-8")
+    book = load_workbook(folder / "optimisation.xlsx")
+    cells = {sheet.title: [cell for row in sheet.values for cell in row] for sheet in book}
+    return re.findall(r'class="verdict (\w+)"', page), page, cells
+
+
 @pytest.mark.extended
-def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path):
-    """Of three towers, one cannot be built, and one is cheaper than the winner but too weak."""
+def test_a_search_that_is_interrupted_at_once_has_a_report(cli, small_study, tmp_path, monkeypatch):
+    monkeypatch.setattr("fowtio.design.optimisation.rounds.evaluate", interrupt)
+    assert cli("optimise", small_study, "-o", tmp_path / "out", "--jobs", 1).code == 130
+    verdicts, _, cells = reported(tmp_path / "out")
+    assert (verdicts, next(iter(cells))) == ([fowtio.alerts.ATTENTION], "Unfinished")
+
+
+@pytest.mark.extended
+def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path, monkeypatch):
+    """Of three towers, one cannot be built, and one is cheaper than the winner but too weak.
+
+    The search is interrupted in the verdict of the winner, and continued.
+    """
+    with monkeypatch.context() as patch:
+        patch.setattr("fowtio.design.optimisation.rounds.verify", interrupt)
+        assert optimise(cli, tmp_path, thickest=0.055).code == 130
+    verdicts, _, cells = reported(tmp_path / "out")
+    assert verdicts == [fowtio.alerts.ATTENTION]
+    assert 0.055 in cells["Unfinished"]
+    assert not (tmp_path / "out" / "designs").exists()
+
+    monkeypatch.setattr("fowtio.design.optimisation.rounds.evaluate", interrupt)  # all are stored
     status, found = search(cli, tmp_path, thickest=0.055)
     stage = found["stages"]["best"]
     assert (status, stage["optimum"], stage["feasible"]) == (0, {"parameters.wall": 0.055}, 1)
     assert len(stage["failures"]) == 2
+    verdicts, page, cells = reported(tmp_path / "out")
+    assert (verdicts, "Unfinished" in cells) == ([fowtio.alerts.PASSED], False)
+    for_people = f"{page} {cells} {stage['failures']} {stage['active']}"
+    assert not [name for name in QUANTITIES if "_" in name and name in for_people]
 
     model = fowtio.build(found["designs"]["best"])
     loads = fowtio.fatigue_study(model)
@@ -218,3 +262,31 @@ def test_a_descent_without_a_folder_finds_a_lighter_tower_with_a_stable_controll
     assert best.passes
     assert best.value("cost") < result.reference_values["cost"]
     assert 0.05 <= best.value("loop_margin") < 1
+
+
+@pytest.mark.slow
+def test_the_shutdowns_come_last_and_no_load_case_is_solved_again(tmp_path, monkeypatch):
+    solved, solve = [], streaming._solve_task
+
+    def counting(model, settings, extras, task):
+        solved.extend(case for group in task[0] for case in group)
+        return solve(model, settings, extras, task)
+
+    monkeypatch.setattr(streaming, "_solve_task", counting)
+    (tmp_path / "hull.toml").write_text(HULL)
+    site = 'sardinia Site\n"1.2 5.1 6.1 6.4" DLCs\n"12 6 12" Bins\n1 Rounds\n'
+    variables = "--- DESIGN VARIABLES ---\nVariable Lower Upper Spacing\nwall 0 0.06 0.06\n"
+    (tmp_path / "a.opt").write_text(SEARCH.partition("12 HeelLimit")[0] + site + variables)
+    stage = optimise_study(fowtio.load_optimisation(tmp_path / "a.opt")).stages["best"]
+    check = stage.verification
+    assert (stage.passes, check.lacks_shutdowns) == (True, False)
+    shutdowns = [case for case in check.loads.loads.cases if case.shutdown]
+    assert solved[-4:] == shutdowns
+
+    # A later verdict without shutdowns keeps their effect on the search.
+    name = "stress_utilisation:1"
+    plain, raised = (
+        replace(check, lacks_shutdowns=lacks).corrected_designs({name: 1.5}).basis.factors[name]
+        for lacks in (False, True)
+    )
+    assert raised == pytest.approx(1.5 * plain, rel=1e-4)  # factors have five digits
