@@ -12,7 +12,9 @@ from fowtio.design.optimisation import tables
 from fowtio.design.optimisation.archive import failed_constraints
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import needed_cases
-from fowtio.design.optimisation.run import OptimisationResult, StageResult, relative_values
+from fowtio.design.optimisation.labels import label, unit
+from fowtio.design.optimisation.limits import Bound, Explanation
+from fowtio.design.optimisation.results import OptimisationResult, StageResult, relative_values
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, Shown
 from fowtio.design.optimisation.statements import (
     OF_THESIS,
@@ -22,15 +24,16 @@ from fowtio.design.optimisation.statements import (
     sensitivity_statement,
     signed,
     stage_verdict,
+    unfinished_verdict,
 )
-from fowtio.design.optimisation.tables import label, percent, unit
+from fowtio.design.optimisation.tables import percent
 from fowtio.design.optimisation.verification import LEAST_MARGIN
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.verdict.criteria import verdict_table
 from fowtio.lifetime.verdict.report import criterion_data, next_steps
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
-from fowtio.report.table import Table, number
+from fowtio.report.table import Table, number, table_of
 from fowtio.results.checks import all_alerts
 from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
 
@@ -54,8 +57,10 @@ _UNITS = {
     "frequencies": "Hz",
     "duration": "s",
     **dict.fromkeys(("evaluations", "feasible", "designs"), "designs"),
-    **dict.fromkeys(("limit", "value"), "that of its quantity"),
-    "objective": "that of the stage's objective",
+    **dict.fromkeys(("limit", "value", "relaxed_by"), "that of its quantity"),
+    **dict.fromkeys(("objective", "saving"), "that of the stage's objective"),
+    **dict.fromkeys(("variable_value", "widened_by"), "that of its variable"),
+    "unexplained": "-",
     "cost_items": "EUR",
     "quantity": "that of its cost item",
     "price": "EUR per unit of its cost item",
@@ -72,6 +77,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
     verdicts = [stage_verdict(result, findings, name) for name in result.stages]
     lead = [f"{verdict.title} {verdict.reason}" for verdict in verdicts]
     summary: list[Block] = [replace(optima, whole=True)]
+    summary += [tables.limits_table(result, n, why) for n, why in findings.explanations.items()]
     if result.study.hull is None:
         outcomes = [OF_THESIS]
         lead, summary = [], [*summary, searches, " ".join([OF_THESIS, *lead])]
@@ -81,6 +87,13 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         for name, shown in findings.shown.items():
             directions = shown.loads.directions.statement(shown.loads.loads.all_cases)
             summary += [_verdict_table(name, shown), directions, next_steps(shown.loads)]
+    on_cover: list[Block] = [*outcomes, *(summary if result.study.hull else ())]
+    if result.unfinished:
+        notice, leader = unfinished_verdict(result.unfinished), tables.leader_table(result)
+        verdicts.insert(0, notice)
+        lead.insert(0, f"{notice.title} {notice.reason}")
+        on_cover.insert(0, leader)
+        summary.insert(0, leader)
     return Document(
         name="optimisation",
         title=result.study.title,
@@ -89,13 +102,13 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             origin=f"Optimisation file {result.study.path.name}",
             verdicts=verdicts,
             one_page=result.study.hull is not None,
-            tables=[*outcomes, *(summary if lead else ())],
+            tables=on_cover,
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
         lead="\n\n".join(lead),
         summary=summary,
-        passed=all(stage.passes for stage in result.stages.values()),
+        passed=not result.unfinished and all(stage.passes for stage in result.stages.values()),
         sections=_sections(result, findings, sheets),
         sheets=list(sheets.items()),
         drawings=lambda: _drawings(result, findings),
@@ -106,6 +119,8 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
 def _verdict_table(name: str, shown: Shown) -> Table:
     table = verdict_table(shown.loads.criteria.values(), lambda case: case.name)
     count = with_count(len(shown.loads.loads.all_cases), "load case")
+    if shown.verification and shown.verification.lacks_shutdowns:
+        count += ", without shutdowns"
     return replace(table, name=f"verdict_{name}", title=f"Stage {name}: design verdict in {count}")
 
 
@@ -166,10 +181,17 @@ def _verdict_alerts(shown: Shown) -> Iterator[Alert]:
 def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, list[Table]]:
     """Return all tables by the sheet of the workbook that they stand in."""
     stages = {f"Stage {n}": _stage_tables(result, findings, n) for n in result.stages}
+    unfinished: dict[str, list[Table]] = {}
+    if result.unfinished:
+        notice = unfinished_verdict(result.unfinished)
+        state = table_of("unfinished", "State", {"Search": [f"{notice.title} {notice.reason}"]})
+        unfinished["Unfinished"] = list(filter(None, [state, tables.leader_table(result)]))
     return {
+        **unfinished,
         "Optima": [
             tables.optima_table(result, findings),
             tables.search_table(result),
+            *(tables.limits_table(result, n, why) for n, why in findings.explanations.items()),
             *(_verdict_table(name, shown) for name, shown in findings.shown.items()),
         ],
         **stages,
@@ -199,10 +221,10 @@ def _sections(
     result: OptimisationResult, findings: Findings, sheets: dict[str, list[Table]]
 ) -> list[Section]:
     """Return the sections of the report; `sheets` has its tables, as from `_report_tables`."""
-    optima, searches, *verdicts = sheets["Optima"]
+    optima, searches, *of_designs = sheets["Optima"]
     title = "Optima and reference design"
-    not_on_cover = () if result.study.hull else (optima, *verdicts)
-    sections = [Section(title, (*not_on_cover, Figures(["hulls"]), searches))]
+    not_on_cover = () if result.study.hull else (optima, *of_designs)
+    sections = [Section(title, (*not_on_cover, Figures(group="designs"), searches))]
     for name, stage in result.stages.items():
         group = sheets[f"Stage {name}"]
         # The last tables are folded away: the failures and, if there is one, the Pareto front.
@@ -232,7 +254,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
             # Equal ends of a range are written once.
             change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in value_ends))
             value_range = " to ".join(dict.fromkeys(map(number, value_ends)))
-            best = "optimum" if stage.passes else "not passed"
+            best = "best so far" if result.unfinished else "optimum"
+            best = best if stage.passes else "not passed"
             kind = best if stage.best is not None else f"{len(values)} picks"
             cards.append(
                 Card(
@@ -242,6 +265,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
                 )
             )
     searches = [search for stage in result.stages.values() for search in stage.rounds or [stage]]
+    if not searches:
+        return cards
     total = sum(len(search.archive.violation) for search in searches)
     cards.append(
         Card(
@@ -273,7 +298,6 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
         "units": {
             **_UNITS,
             **result.dimensions,
-            "variable_value": "that of its variable",
             "values": {n: _si_unit(n) for n in sorted(result.quantities)},
         },
     }
@@ -350,8 +374,10 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
     sensitivities = findings.sensitivities.get(name, ())
     return {
         "verdict": stage_verdict(result, findings, name),
+        "lacks_shutdowns": bool(stage.verification and stage.verification.lacks_shutdowns),
         "criteria": [criterion_data(row) for row in shown.loads.criteria.values()],
         "active": active_limits(stage),
+        "limits": _limits(definition.objectives[0], findings.explanations.get(name)),
         "rounds": [_design(result, r, r.shown) | {"passes": r.passes} for r in stage.rounds],
         "method": definition.method,
         "objectives": definition.objectives,
@@ -366,16 +392,38 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "seed": definition.seed,
         "seconds": stage.seconds,
         "constraints": [_constraint(c, stage) for c in stage.constraints],
-        "failures": [
-            {"reason": text, "designs": n}
-            for text, n in failed_constraints(archive, stage.constraints)
-        ],
+        "failures": [{"reason": text, "designs": n} for text, n in failed_constraints(archive)],
         "pareto": list(pareto.values()),
         "picks": [pareto[row] for row in stage.picks],
         "sensitivity": [_sensitivity(definition.objectives[0], m) for m in sensitivities],
         **_checked(shown.analysed),
         **_cost(shown),
     }
+
+
+def _limits(objective: str, explanation: Explanation | None) -> dict | None:
+    """Return the active limits with what relaxing each would save, as data for the JSON file."""
+    if explanation is None:
+        return None
+    constraints, bounds = [], []
+    for relaxation in explanation.relaxations:
+        limit, saving = relaxation.of, _si(objective, relaxation.saving)
+        if isinstance(limit, Bound):
+            side = "upper" if limit.is_upper else "lower"
+            where = {"variable": limit.variable.name, "side": side}
+            bounds.append(where | {"widened_by": relaxation.step, "saving": saving})
+            continue
+        constraints.append(
+            {
+                "quantity": limit.quantity,
+                "parts": [part.quantity for part in relaxation.parts],
+                "holds_up": [variable.name for variable in relaxation.holds_up],
+                "holds_down": [variable.name for variable in relaxation.holds_down],
+                "relaxed_by": _si(limit.quantity, relaxation.step),
+                "saving": saving,
+            }
+        )
+    return {"constraints": constraints, "bounds": bounds, "unexplained": explanation.unexplained}
 
 
 def _constraint(constraint: Constraint, stage: StageResult) -> dict:

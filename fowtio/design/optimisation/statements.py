@@ -7,21 +7,18 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import FAILED, PASSED, Verdict, first_few
+from fowtio.alerts import ATTENTION, FAILED, Verdict, first_few, with_count
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.optimisation.labels import bound, lowered, name_in_sentence, variable_label
+from fowtio.design.optimisation.limits import limits_of
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
-from fowtio.design.optimisation.run import OptimisationResult, StageResult, why_infeasible
+from fowtio.design.optimisation.results import OptimisationResult, StageResult, Unfinished
+from fowtio.design.optimisation.rounds import why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
-from fowtio.design.optimisation.tables import (
-    bound,
-    lowered,
-    name_in_sentence,
-    percent,
-    variable_label,
-)
+from fowtio.design.optimisation.tables import active_label, percent
 from fowtio.lifetime.verdict.stability import stability_assumptions
 from model.sizing.cost import CostItem, total_cost
-from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, TOWER_FIT, level_of, split_name
+from model.sizing.quantities import LIFE, level_of, split_name
 
 OF_THESIS = (
     "These searches have the constraints of the source thesis, and not the design criteria. Drag,"
@@ -34,12 +31,22 @@ SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as sligh
 def stage_verdict(result: OptimisationResult, findings: Findings, name: str) -> Verdict:
     """Return the design verdict of a stage's design, unless it violates another constraint."""
     stage, verdict = result.stages[name], findings.shown[name].verdict
-    if verdict.result == PASSED and not stage.passes:
-        reason = f"it meets the design criteria, but {'; '.join(stage.violations)}."
+    if (check := stage.verification) and check.meets_criteria and stage.violations:
+        reason = f"it has {'; '.join(stage.violations)}. Apart from that, {verdict.reason}"
         verdict = Verdict(result=FAILED, title="The design fails:", reason=reason)
     if len(result.stages) == 1:
         return verdict
     return replace(verdict, title=f"Stage {name}. {verdict.title}")
+
+
+def unfinished_verdict(unfinished: Unfinished) -> Verdict:
+    """Return the notice that a search has not ended."""
+    reason = f"stage {unfinished.stage.name} has not ended."
+    if unfinished.archive and unfinished.leader is not None:
+        designs = with_count(len(unfinished.archive.violation), "design")
+        reason += f" Its present search has tried {designs}, and has verified none."
+    reason += " If the command was interrupted, repeat it to continue."
+    return Verdict(result=ATTENTION, title="The search is unfinished:", reason=reason)
 
 
 def outcome_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
@@ -49,10 +56,11 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
     text = f"The design costs {cost:.3f} M€, against {start:.3f} M€ of the starting design"
     text += f" ({signed(percent(cost, start))})."
     text += f" {_largest_costs(findings.shown[name].analysed.cost_items)}"
-    if not (stage.passes or stage.archive.feasible[stage.shown]):
+    is_final = not (result.unfinished and result.unfinished.stage is stage.stage)
+    if is_final and not (stage.passes or stage.archive.feasible[stage.shown]):
         text += (
             " This design only comes closest, because"
-            f" {why_infeasible(stage.archive, stage.constraints)}. Vary what the next steps name,"
+            f" {why_infeasible(stage.archive)}. Vary what the next steps name,"
             " such as the tower and the chains, or widen the bounds."
         )
     elif not (stage.passes or result.study.must_pass):
@@ -76,20 +84,7 @@ def _largest_costs(items: Sequence[CostItem]) -> str:
 
 def active_limits(stage: StageResult) -> list[str]:
     """Return the constraints and the bounds of variables at which a stage's design lies."""
-    short = {name: lowered(text) for name, text in CRITERIA.items()}
-    short |= {BALLAST_RESERVE: "ballast for draft and trim", TOWER_FIT: "width below the tower"}
-    # A quantity that no variable changes limits nothing.
-    values = {c: stage.archive.value(c.quantity) for c in binding(stage, ())}
-    limiting = [c for c, v in values.items() if len(v) < 2 or np.nanmin(v) != np.nanmax(v)]
-    active = [short.get(c.quantity) or lowered(bound(c)) for c in limiting]
-    for variable, index in zip(
-        stage.space.variables, stage.archive.indices[stage.shown], strict=True
-    ):
-        last = variable.count - 1
-        if last and min(index, last - index) <= last / 100:
-            side = "lower" if 2 * index < last else "upper"
-            active.append(f"{side} bound of {lowered(variable_label(variable))}")
-    return active
+    return [lowered(active_label(limit)) for limit in limits_of(stage)]
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
