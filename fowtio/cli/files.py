@@ -120,8 +120,8 @@ def init(
         ),
     ] = "quick",
     current: Annotated[
-        float, option("current for sizing the mooring, with the maximum thrust [m/s]")
-    ] = 0.5,
+        float | None, option("current for the moorings and the verdict [m/s]; default: 0.5")
+    ] = None,
     jobs: Annotated[int, option("processes for --coefficients bem")] = 2,
     tune: Annotated[bool, option("search for the controller's gains on this hull")] = True,
 ) -> Document:

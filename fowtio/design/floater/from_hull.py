@@ -33,6 +33,7 @@ from fowtio.design.tuning.report import outcome, tuning_alerts
 from fowtio.design.tuning.tune import tune as tuned
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.discon import with_gains
+from fowtio.lifetime.moorings.settings import DESIGN_CURRENT
 from fowtio.lifetime.site import Site, load_site
 from fowtio.lifetime.verdict.stability import compartment_note
 from fowtio.progress import Progress, entry_point, log
@@ -126,12 +127,12 @@ class NewStudy:
     @cached_property
     def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items at the default prices, with anchors for the steady load."""
-        return self.priced(anchor_tension=0.0)
+        return self.priced(least_capacity=0.0)
 
-    def priced(self, anchor_tension: float, anchor: str = "drag") -> tuple[CostItem, ...]:
-        """Return the `cost_items` with anchors of a kind that also hold a design tension [N]."""
+    def priced(self, least_capacity: float, anchor: str = "drag") -> tuple[CostItem, ...]:
+        """Return the `cost_items` with anchors of a kind, and of at least a capacity [N]."""
         moorings = self.moorings
-        capacity = max(anchor_design_load(self.platform, self.loaded_lines, SAFETY), anchor_tension)
+        capacity = max(anchor_design_load(self.platform, self.loaded_lines, SAFETY), least_capacity)
         floater = floater_cost(
             self.platform, moorings.sections, moorings.kind, capacity, anchor=anchor
         )
@@ -291,7 +292,7 @@ def new_study(
     depth: float | None = None,
     site: str | None = None,
     coefficients: str = "quick",
-    current: float = 0.5,
+    current: float | None = None,
     jobs: int = 2,
     tune: bool = True,
     progress: Progress | None = None,
@@ -312,8 +313,9 @@ def new_study(
         Site file, or name of one that comes with fowtio, for the load cases.
     coefficients : {"quick", "bem", "database"}
         Source of the hydrodynamic coefficients: an approximation, Capytaine or the database.
-    current : float
-        Speed of the surface current that acts together with the greatest thrust [m/s].
+    current : float, optional
+        Surface current that acts with the greatest thrust [m/s], and the study's DesignCurrent; by
+        default 0.5 m/s.
     jobs : int
         Number of processes for Capytaine.
     tune : bool
@@ -350,7 +352,8 @@ def new_study(
         depth = site_data.depth
     log.info("ballast and moorings")
     _, rated_case, *_ = cases
-    new = _proposal(file, turbine_data, depth, rated_case["significant_height"], current)
+    speed = DESIGN_CURRENT if current is None else current
+    new = _proposal(file, turbine_data, depth, rated_case["significant_height"], speed)
     new = replace(new, study=folder / new.study)
     if coefficients == "bem":
         new = replace(
@@ -373,11 +376,12 @@ def new_study(
                 "hull": Path(f"hull{file.path.suffix}"),
                 "reballast": True,
                 "anchors": anchor_kind(new.moorings.kind),
+                **({} if current is None else {"design_current": current}),
             },
             sections=new.moorings.sections,
         )
         if tune:
-            notes, alerts = _tune_controller(temporary / new.study.name)
+            notes, alerts = _tune_controller(temporary / new.study.name, site_data)
             new = replace(new, tuning=notes, tuning_alerts=alerts)
     return new
 
@@ -400,7 +404,7 @@ def write_gains(study: Path, gains: Mapping[str, Any]) -> None:
         write_file(path, with_gains(path, gains))
 
 
-def _tune_controller(study: Path) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
+def _tune_controller(study: Path, site: Site | None) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
     """Replace the gains in ROSCO's input of a new study; return the notes and the warnings.
 
     Any other controller keeps its gains, and is only checked.
@@ -409,7 +413,7 @@ def _tune_controller(study: Path) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
     try:
         model = tuning_model(study)
         path = discon_path(model)
-        tuning = tuned(model, search=path is not None)
+        tuning = tuned(model, search=path is not None, site=site)
     except FowtioError as error:  # the study itself is still of use, and its run explains more
         text = f"The controller could not be tuned: {error}"
         return (), (Alert(severity=WARNING, code="margin", message=text, remedy=remedy),)
@@ -427,7 +431,7 @@ def propose_study(
     wave_height: float | None = None,
     *,
     site: Site | None = None,
-    current: float = 0.5,
+    current: float = DESIGN_CURRENT,
     changes: Mapping[str, float] | None = None,
 ) -> NewStudy:
     """Return the floater of a hull file with its moorings and ballast sized, and write nothing.

@@ -97,10 +97,10 @@ class HullVariants:
         sections = new.moorings.sections
         return as_if_written(new.model(options), hull, self.turbine, sections, self.study)
 
-    def cost(self, values: Mapping[str, float], anchor_tension: float) -> float:
-        """Return its cost at the default prices [EUR], with anchors for a design tension [N]."""
+    def cost(self, values: Mapping[str, float], capacity: float) -> float:
+        """Return its cost at the default prices [EUR], with anchors of a capacity [N]."""
         anchor = self.study.design_basis.get("anchors", "drag")
-        return total_cost(self._proposal(values).priced(anchor_tension, anchor))
+        return total_cost(self._proposal(values).priced(capacity, anchor))
 
     def _proposal(self, values: Mapping[str, float]) -> NewStudy:
         changes = {self.names[name]: float(value) for name, value in values.items()}

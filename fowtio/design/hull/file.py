@@ -254,6 +254,12 @@ _PLATFORM = (
         COMPARTMENT_SIZE,
     ),
     named(
+        "bulkhead_wall",
+        number("m", minimum=0),
+        "mean thickness of the bulkheads between them; by default the wall of their member",
+        None,
+    ),
+    named(
         "openings",
         POINTS,
         "points at which water enters a heeled hull; by default the foot of the tower",
@@ -629,6 +635,7 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
         fairleads=fairleads,
         ballast_density=platform["ballast_density"] or CONCRETE_DENSITY,
         compartment_size=platform["compartment_size"],
+        bulkhead_wall=platform["bulkhead_wall"],
         openings=opening_points(platform),
     )
 

@@ -324,6 +324,7 @@ def _layout(values: dict, platform: dict) -> MemberLayout:
                 mass=tank["mass"],
                 fill=tank["fill"],
                 compartment_size=tank["compartment_size"] or platform["compartment_size"],
+                bulkhead_wall=platform["bulkhead_wall"],
             )
             for tank in values["ballast"]
         ),

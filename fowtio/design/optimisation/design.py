@@ -248,8 +248,8 @@ class Design:
     def anchor_design_load(self) -> float:
         """The load for which the anchors of the `cost_items` are sized.
 
-        With a hull file, it is the capacity that the verdict requires, unless the steady load of the
-        source thesis is larger.
+        With a hull file, it is the capacity that the verdict requires, unless the steady load of
+        the source thesis is larger.
         """
         proposal, case = self.foundation.proposal, self.study.cost_case
         loaded = proposal.loaded_lines if proposal and not case else self.moorings(case)

@@ -162,6 +162,9 @@ class HullFileDesigns(DesignModel):
             "heel_utilisation": study.limits.heel_limit,
             "acceleration_utilisation": study.limits.acceleration_limit,
             "air_gap_utilisation": True,
+            # The gains decide the overspeed, so it waits for the tuning of the first winner.
+            "overspeed_utilisation": (self.verified_basis or not study.tune)
+            and any(map(produces_power, basis.cases)),
             "stability_utilisation": not has_tendons(self._reference[1].floater.mooring),
             "resonance_utilisation": study.frequency_margin
             and any(map(produces_power, basis.cases)),

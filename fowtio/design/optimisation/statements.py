@@ -145,7 +145,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
         anchor_load = f"the load at the mean offset of load case {study.cost_case}"
     anchor_load = f"{study.cost.safety:g} times {anchor_load}"
     if study.hull:
-        anchor_load = f"their design tension in the verdict, but at least by {anchor_load}"
+        anchor_load = f"AnchorFactor times their design tension, but at least by {anchor_load}"
     common = [
         (
             "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "

@@ -21,6 +21,7 @@ from fowtio.design.tuning.report import outcome
 from fowtio.design.tuning.trial import Targets
 from fowtio.design.tuning.tune import tune
 from fowtio.errors import FowtioError
+from fowtio.lifetime.site import Site
 from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.study import FatigueStudy, fatigue_study
 from fowtio.parallel import workers
@@ -197,7 +198,13 @@ def tuned_study(
     folder = path_inside(history, "candidates", f"{key:.12}")
     writer = replace(designs, bem_folder=path_inside(folder, "bem")) if with_bem else designs
     path = writer.export(name, dimensions, path_inside(folder, "study"))
-    task = partial(_controller, may_tune=designs.study.tune, retune=retune, start=designs.targets)
+    task = partial(
+        _controller,
+        may_tune=designs.study.tune,
+        retune=retune,
+        start=designs.targets,
+        site=designs.study.site,
+    )
     with workers(1) as run:  # in this process, whose threads use all cores
         (stored,) = run(task, [path], [path_inside(folder, "controller.npz")])
     margin, note = float(stored.pop("margin")), str(stored.pop("note"))
@@ -210,15 +217,16 @@ def tuned_study(
 
 
 def _controller(
-    study: Path, *, may_tune: bool, retune: bool, start: Targets | None
+    study: Path, *, may_tune: bool, retune: bool, start: Targets | None, site: Site | None
 ) -> dict[str, np.ndarray]:
     """Return the "margin" of a study's controller, a "note", and any new gains and "targets"."""
     try:
         model = tuning_model(study)
         may_tune = may_tune and discon_path(model) is not None
-        tuning = tune(model, search=may_tune and retune, start=start)
+        search = partial(tune, model, start=start, site=site, reserve=True)
+        tuning = search() if may_tune and retune else tune(model, search=False)
         if may_tune and not retune and tuning.before.margin < LEAST_MARGIN:
-            tuning = tune(model, start=start)
+            tuning = search()
     except FowtioError as error:
         note = f"the controller could not be checked. {error}"
         return {"margin": np.array(np.nan), "note": np.array(note)}

@@ -219,7 +219,7 @@ def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path, monkeypatch):
     assert loads.verdict.result == stage["verdict"]["result"] == fowtio.alerts.PASSED
     # Equation 8.1 of the source thesis gives the capacity of an anchor from its mass in tonnes.
     anchor_mass = stage["cost_quantities"]["Anchors (drag)"]["quantity"] / 3e3
-    assert 392.28e3 * anchor_mass**0.92 == pytest.approx(loads.anchor_tension, rel=1e-3)
+    assert 392.28e3 * anchor_mass**0.92 == pytest.approx(1.3 * loads.anchor_tension, rel=1e-3)
     assert loads.weakest_station is not loads.stations[0]
     grid = fowtio.sweep(model, model.cases, hull={"wall": [0.0, 0.055]})
     assert grid["verdict"].values.tolist() == [fowtio.alerts.FAILED, fowtio.alerts.PASSED]
