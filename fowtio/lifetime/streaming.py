@@ -145,7 +145,7 @@ def solve_rows(
 
 
 def _tasks(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
-    """Yield the tasks of the workers, in ascending order of wind speed.
+    """Yield the tasks of the workers, in ascending order of wind speed, and then the shutdowns.
 
     A task is a list of groups, and a group holds the indices of load cases at one operating point.
     """
@@ -159,9 +159,12 @@ def _tasks(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
         for group in by_operation.values()
         for start in range(0, len(group), MAX_CASES)
     ]
-    groups_per_task = int(np.clip(len(groups) // MIN_TASKS, 1, MAX_POINTS))
-    for start in range(0, len(groups), groups_per_task):
-        yield groups[start : start + groups_per_task]
+    # Shutdowns have tasks of their own, so that adding them keeps the stored results of the others.
+    stationary = [group for group in groups if not cases[group[0]].shutdown]
+    groups_per_task = int(np.clip(len(stationary) // MIN_TASKS, 1, MAX_POINTS))
+    for start in range(0, len(stationary), groups_per_task):
+        yield stationary[start : start + groups_per_task]
+    yield from ([group] for group in groups if cases[group[0]].shutdown)
 
 
 def _solve_task(

@@ -33,6 +33,7 @@ from model.mooring.system import MooringSystem, mooring_state
 from model.reuse import cached_property, read_only
 
 DEFAULT_MODES = 15  # resolves the first six modes of a semisubmersible within 1 %
+FEWEST_MODES = 6  # the static deflections under the tower base
 COMPONENTS = tuple(MEMBER_LOADS)
 _LEVERS = np.repeat([[1.0], [2.0]], 3, axis=0)  # m; torsion does not displace the axis of a beam
 _DEPENDENT = 1e-9  # of the strain energy of a shape, below which the others already span it

@@ -78,7 +78,7 @@ def joint_bodies(modes: HullModes, most: int) -> list[JointBody]:
         excitation=0 * excitation[0],
     )
     # A lift that moves with its joint has the stiffness of a negative weight.
-    of_lifts = sum(map(weight_stiffness, -load[:, 2], joints, np.ones(len(joints))))
+    of_lifts = sum(weight_stiffness(-load[k, 2], joint, 1.0) for k, joint in enumerate(joints))
     cancelled = -load.sum(axis=0), -stiffness.sum(axis=0) - of_lifts
     return [JointBody(np.zeros(3), remainder, *cancelled), *bodies]
 

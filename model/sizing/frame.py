@@ -42,12 +42,8 @@ _CONTACT = 0.05  # m; members with a smaller gap are attached to each other
 def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: NDArray) -> ElasticHull:
     """Return a hull as beams with the walls of its members. The beams are numbered from 1.
 
-    Parameters
-    ----------
-    platform : RigidBody
-        The hull with its ballast. The masses on the frame add up to it.
-    tower_base : (3,) array
-        The tower stands on the nearest section [m].
+    The masses on the frame add up to the `platform`, the hull with its ballast. The tower stands on
+    the section that is nearest to the `tower_base` (3,) [m].
 
     Raises
     ------
@@ -103,7 +99,7 @@ class _Span:
         return self.part.points(nearest)
 
     def sections(self, low: float, high: float) -> list[BeamSection]:
-        """Return the sections of a beam: at its start, amid each of its elements, and at its end."""
+        """Return the sections of a beam: at its start, amid each element, and at its end."""
         part = self.part
         if part.is_plate:
             return [rigid_section(0.0)] * 3

@@ -409,11 +409,6 @@ class Constraint:
             return sign * np.log(self.limit / np.maximum(value, 1e-6)) / exponent
         return sign * (self.limit - np.asarray(value)) / (abs(self.limit) or 1.0)
 
-    def reason(self, value: float) -> str:
-        """Return why a value breaks the bound."""
-        unit = QUANTITIES[split_name(self.quantity)[0]].unit
-        return f"{self.quantity} {value:.4g} is not {self.relation} {self.limit:.4g} {unit}"
-
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Evaluation:

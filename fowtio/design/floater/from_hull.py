@@ -25,7 +25,7 @@ from fowtio.design.floater.hull_moorings import (
     propose_moorings,
     water_load,
 )
-from fowtio.design.floater.model import DESIGN_OPTIONS, model_of
+from fowtio.design.floater.model import DESIGN_OPTIONS, model_of, with_fewest_modes
 from fowtio.design.floater.turbine import Turbine, read_turbine
 from fowtio.design.hull.file import HullFile, read_hull
 from fowtio.design.tuning.evaluator import discon_path
@@ -395,7 +395,7 @@ def tuning_model(study: Path) -> Model:
     has_ropes = any(row.component in ROPES for row in whole.line_strength)
     lines = "deck" if has_ropes else "quasi_static"  # ropes need their dynamic stiffness
     options = replace(whole.options, line_dynamics=lines, wave_drift="none")
-    return build(replace(whole, options=options))
+    return with_fewest_modes(build(replace(whole, options=options)))
 
 
 def write_gains(study: Path, gains: Mapping[str, Any]) -> None:

@@ -189,9 +189,8 @@ class MembersReader:
             for number, table in enumerate(shape["members"], start=1)
             for layout in self._layouts(table, number, tables["platform"])
         ]
-        outfit = np.reshape(
-            [m for mass in shape["masses"] for m in self._moments(mass)], (-1, 4, 4)
-        )
+        masses = [moments for table in shape["masses"] for moments in self._moments(table)]
+        outfit = np.reshape(masses, (-1, 4, 4))
         tower_joint = tables["tower"]["joint"]
         tower = None if tower_joint is None else self._place(tower_joint, "[tower]", "joint")
         fairleads, anchors = (

@@ -108,7 +108,7 @@ def member_kind(name: str) -> str:
 
 
 def _of_members(loads: FatigueStudy, of_hull: Mapping[str, float]) -> dict[str, float]:
-    """Return the utilisations of each `member_kind`, scaled so that the worst has that `of_hull`."""
+    """Return the utilisations by `member_kind`, scaled so that the worst has that `of_hull`."""
     checks = loads.members.checks if loads.members else []
     by_member = {
         MEMBER_LIFE: [(c.end.beam.member, 1 / c.life) for c in checks if c.life],

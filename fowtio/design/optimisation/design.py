@@ -14,6 +14,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.floater.deck_writer import as_if_written
 from fowtio.design.floater.from_hull import NewStudy
+from fowtio.design.floater.model import with_fewest_modes
 from fowtio.design.floater.turbine import Turbine
 from fowtio.design.optimisation.criteria import SearchBasis, utilisations
 from fowtio.design.optimisation.file import OptimisationStudy
@@ -130,7 +131,7 @@ class Design:
         model = self.foundation.model(replace(self.options, extras=extras))
         if self.foundation.proposal is None:  # the source thesis evaluates only the tower base
             return model
-        return with_design_channels(model, fatigue_settings(self.study))
+        return with_design_channels(with_fewest_modes(model), fatigue_settings(self.study))
 
     @cached_property
     def _with_study(self) -> Model:

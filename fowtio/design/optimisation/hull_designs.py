@@ -154,7 +154,6 @@ class HullFileDesigns(DesignModel):
             MEMBER_LIFE: has_life and has_stresses,
             MEMBER_STRESS: has_stresses,
             WALL: bool(least_walls(reference, fatigue_settings(study))),
-            OVERSPEED: has_pitch_control(reference) and any(map(produces_power, basis.cases)),
             STALL: any(case.parked for case in basis.cases),
             "uplift_utilisation": self._reference[1].anchors(study) == "drag",
             "rope_utilisation": any(s.kind == "polyester" for s in self._reference[1].sections),
@@ -163,7 +162,8 @@ class HullFileDesigns(DesignModel):
             "acceleration_utilisation": study.limits.acceleration_limit,
             "air_gap_utilisation": True,
             # The gains decide the overspeed, so it waits for the tuning of the first winner.
-            "overspeed_utilisation": (self.verified_basis or not study.tune)
+            OVERSPEED: (self.verified_basis or not study.tune)
+            and has_pitch_control(reference)
             and any(map(produces_power, basis.cases)),
             "stability_utilisation": not has_tendons(self._reference[1].floater.mooring),
             "resonance_utilisation": study.frequency_margin

@@ -30,6 +30,7 @@ from fowtio.design.optimisation.tables import percent
 from fowtio.design.optimisation.verification import LEAST_MARGIN
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.verdict.criteria import verdict_table
+from fowtio.lifetime.verdict.design_basis import design_basis
 from fowtio.lifetime.verdict.report import criterion_data, next_steps
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
@@ -87,6 +88,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         for name, shown in findings.shown.items():
             directions = shown.loads.directions.statement(shown.loads.loads.all_cases)
             summary += [_verdict_table(name, shown), directions, next_steps(shown.loads)]
+            summary += [design_basis(shown.loads).summary]
     on_cover: list[Block] = [*outcomes, *(summary if result.study.hull else ())]
     if result.unfinished:
         notice, leader = unfinished_verdict(result.unfinished), tables.leader_table(result)

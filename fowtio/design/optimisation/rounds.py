@@ -224,8 +224,10 @@ class StageSearch:
             repairs = last is not None and _has_failed(last)
             step = _FIRST_STEP if number == 1 else _LATER_STEP
             budget = design_budget(stage, space, number)
+            is_rough = number == 1 and model.study.site is not None and model.study.rounds > 1
+            limits = step, budget, slopes
             slopes = descend(
-                archive, stage.objectives[0], parts, start, step, budget, slopes, repairs=repairs
+                archive, stage.objectives[0], parts, start, *limits, repairs=repairs, rough=is_rough
             )
         else:
             log.info(f"{space.size:,} designs in its space")

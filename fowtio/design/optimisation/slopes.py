@@ -33,7 +33,7 @@ They are taken over the points of the `LogScale`; see also `objective_unit` and 
 
 _DIFFERENCE = 0.12  # of the range of a variable; a smaller step would measure the noise
 _SMALLEST_RADIUS = 0.01  # of the ranges
-_LEAST_GAIN = 0.002  # relative fall of the objective that is worth another design
+_LEAST_GAIN, _ROUGH_GAIN = 0.002, 0.01  # relative falls of the objective that are worth a design
 _INSIDE = 0.003  # slack at which a step aims, so that small errors leave the design feasible
 _PENALTY = 20.0  # on a violation in a plan, so that feasibility comes first
 _USUAL_PRICE = 1.5  # about the relative rise of the objective per violation that is removed
@@ -50,6 +50,7 @@ def descend(
     known: Slopes | None = None,
     *,
     repairs: bool = False,
+    rough: bool = False,
 ) -> Slopes:
     """Minimise an objective in about `budget` designs, and return the last slopes.
 
@@ -63,10 +64,13 @@ def descend(
         The slopes of an earlier search, which save the differences.
     repairs : bool
         Whether to end at the first feasible design, which is then near the start.
+    rough : bool
+        Whether the criteria are still to be corrected, so that small gains are worth no design.
     """
     trials = _Trials(archive, objective, constraints, LogScale.of(archive.space), budget)
     index, values, slopes = trials.begin(start, known or {})
     longest, setbacks = radius, 0
+    least_gain = _ROUGH_GAIN if rough else _LEAST_GAIN
     radius = _SMALLEST_RADIUS if repairs else longest
     measured_at = index  # where the slopes were last taken from differences
     while np.isfinite(values).all() and len(trials.rows) < budget:
@@ -79,10 +83,10 @@ def descend(
             radius = min(2 * radius, longest)
             target = planner.target(radius)
         gain = _merit(values, _PENALTY) - _merit(planner.predicted(target), _PENALTY)
-        if gain < (0.0 if _violation(values) else _LEAST_GAIN) or np.array_equal(target, index):
+        if gain < (0.0 if _violation(values) else least_gain) or np.array_equal(target, index):
             # Slopes that were measured far away can hide a gain, so they are measured once more.
             distance = np.abs(trials.scale.point(index) - trials.scale.point(measured_at)).max()
-            if distance < _DIFFERENCE or not trials.can_renew:
+            if rough or distance < _DIFFERENCE or not trials.can_renew:
                 break
             slopes = trials.renewed(
                 index, values, slopes, trials.differences(index, _DIFFERENCE / 3)

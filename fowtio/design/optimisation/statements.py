@@ -158,7 +158,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
     return [
         f"Every design is made from {result.model.hull_file.name} as by `fowtio init`, in"
         f" {study.cost.depth:g} m of water. Ballast, moorings and legs follow from its dimensions"
-        " unless the file gives them. The strength of the hull itself is not checked.",
+        " unless the file gives them.",
         *(text for name, stage in result.stages.items() for text in _of_search(name, stage)),
         *common,
         "The search has approximate hydrodynamic coefficients. The verdict has "

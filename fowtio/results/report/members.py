@@ -120,7 +120,7 @@ def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption
         name="member_utilisation",
         group="members",
         title="Utilisation of the members",
-        caption=f"{caption} The view is oblique, from −y. Rigid links, concrete and other sections than tubes and boxes are grey.",
+        caption=f"{caption} The view is oblique, from −y. Beams without a stress are grey.",
         figure=Chart(panels=[panel]),
     )
 

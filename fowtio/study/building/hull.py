@@ -16,13 +16,12 @@ from fowtio.study.building.parts import deck_members, study_members
 from fowtio.study.hull_file import read_study_hull
 from fowtio.study.study_file import Study
 from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import ElasticHull, SectionLoad, end_loads
+from model.hull.elastic import FEWEST_MODES, ElasticHull, SectionLoad, end_loads
 from model.hull.tower import base_moments, tower_beams
 from model.turbine.structure.tower import Tower
 from model.turbine.structure.turbine import TurbineStructure
 
 _SAME_CENTRE = 0.02  # of the size of the frame
-_FEWEST_MODES = 6  # the static deflections under the tower base
 
 
 def study_hull(
@@ -43,8 +42,8 @@ def study_hull(
         if study.options.member_loads:
             raise _error(study, "MemberLoads needs an elastic hull; set HullModes to 15")
         return None, ["the hull is rigid (HullModes 0)"] if hull and hull.modes else []
-    if mode_count < _FEWEST_MODES:
-        raise _error(study, f"HullModes is {mode_count}; expected 0, or {_FEWEST_MODES} or more")
+    if mode_count < FEWEST_MODES:
+        raise _error(study, f"HullModes is {mode_count}; expected 0, or {FEWEST_MODES} or more")
 
     if hull is None:
         hull = _of_hull_file(study, structure)
