@@ -42,6 +42,7 @@ _BRACE = 0.3  # of the widest member at the surface; a thinner one is no column
 _SLIM_COLUMN, _RIM_POINTS = 10.0, 8  # m of radius; a wider column has air-gap points on its rim
 _JOINT = 0.05  # m; members with a smaller gap are attached to each other
 _POST = 0.6  # of the width of a column; a narrower member on top of it is no part of the column
+_BULKHEAD_WALL = 0.015  # m of steel with its stiffeners; our assumption
 _PLATE = 0.1  # of its diameter; a shorter member is a plate
 _DENSEST_CONCRETE = 4000.0  # kg/m³; denser walls are of steel
 
@@ -158,7 +159,7 @@ class Hull:
     compartment_size : float
         Largest length and width of a compartment, if this ballast is water [m].
     bulkhead_wall : float, optional
-        Mean thickness of the bulkheads between them [m]; by default that of the member's wall.
+        Mean thickness of the bulkheads between them [m]; by default 15 mm, or a concrete wall.
     openings : (points, 3) array, optional
         Points through which water would enter the hull [m]; by default the foot of the tower.
     family : str
@@ -350,7 +351,8 @@ class Hull:
                 area = float(moments[3, 3])
                 host = nearest_member(segments, moments[3, :3] / area)
                 given = tank.layout.bulkhead_wall
-                if wall := host.wall if given is None else given:
+                assumed = host.wall if host.is_concrete else min(host.wall, _BULKHEAD_WALL)
+                if wall := assumed if given is None else given:
                     plate = Plating(
                         name="Bulkheads", area=area, thickness=wall, density=host.density
                     )

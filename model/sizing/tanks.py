@@ -62,7 +62,7 @@ class TankLayout:
     compartment_size : float
         Largest length and width of its compartments, if it holds water [m].
     bulkhead_wall : float, optional
-        Mean thickness of the bulkheads between them [m]; by default that of the member's wall.
+        Mean thickness of the bulkheads between them [m]; by default 15 mm, or a concrete wall.
     """
 
     span: tuple[float, float] = (0.0, 1.0)

@@ -256,7 +256,7 @@ _PLATFORM = (
     named(
         "bulkhead_wall",
         number("m", minimum=0),
-        "mean thickness of the bulkheads between them; by default the wall of their member",
+        "mean thickness of the bulkheads between them; by default 0.015, or a wall of concrete",
         None,
     ),
     named(

@@ -11,7 +11,7 @@ from model.sizing.joined_hull import JoinedHull
 from model.sizing.members import MemberLayout
 from model.sizing.tanks import TankLayout
 
-WALL, STEEL = 0.02, 7850.0
+WALL, STEEL = 0.014, 7850.0
 WATER = TankLayout(density=1025.0)
 
 
@@ -66,7 +66,7 @@ def test_bulkheads_are_priced_and_solid_ballast_has_none():
     water = replace(solid, ballast_density=1025.0)
     wall = solid.members[0].wall
     length, width, height = np.array([40.0, 28.0, 10.0]) - 2 * wall
-    added = STEEL * wall * height * (2 * width + length)
+    added = STEEL * 0.015 * height * (2 * width + length)
     assert not len(solid.bulkheads)
     assert water.steel_mass - solid.steel_mass == pytest.approx(added, rel=1e-6)
     steel = cost_items(water.plating, ballast=0.0, lines={}, anchor_mass=0.0)[0]
