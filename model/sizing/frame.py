@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from itertools import combinations, pairwise
+from itertools import pairwise
 
 import numpy as np
 from numpy.typing import NDArray
@@ -153,21 +153,22 @@ def _links(hull: Hull, spans: Sequence[_Span]) -> Iterator[NDArray]:
 def _contacts(ranked: Sequence[Member]) -> Iterator[tuple[Member, Member, NDArray]]:
     """Yield the pairs of members that touch, in order of precedence, and the centre (3,) of it.
 
-    A contact that reaches into a member with precedence over both belongs to their joint with it.
+    A contact beside a third member that has precedence and touches both is part of that joint.
     """
     solids = [solid(grown(member, _CONTACT / 2), corners=24) for member in ranked]
     low, high = np.reshape([body.bounding_box() for body in solids], (-1, 2, 3)).swapaxes(0, 1)
-    are_near = ((low[:, None] < high) & (high[:, None] > low)).all(axis=2)
-    for first, second in combinations(range(len(ranked)), 2):
-        names = ranked[first].name, ranked[second].name
-        if not are_near[first, second] or names[0] == names[1]:
-            continue
-        overlap = solids[first] ^ solids[second]
-        hosts = np.flatnonzero(are_near[first, :first] & are_near[second, :first])
-        hosts = (solids[k] for k in hosts if ranked[k].name not in names)
-        if overlap.volume() > 0 and all((overlap ^ host).is_empty() for host in hosts):
-            moments = volume_moments(overlap)
-            yield ranked[first], ranked[second], moments[3, :3] / moments[3, 3]
+    are_near = np.triu(((low[:, None] < high) & (high[:, None] > low)).all(axis=2), 1)
+    centres = {}
+    for first, second in np.argwhere(are_near).tolist():
+        if ranked[first].name != ranked[second].name:
+            moments = volume_moments(solids[first] ^ solids[second])
+            if moments[3, 3] > 0:
+                centres[first, second] = moments[3, :3] / moments[3, 3]
+
+    for (first, second), centre in centres.items():
+        hosts = [ranked[k] for k in range(first) if {(k, first), (k, second)} <= centres.keys()]
+        if not inside(hosts, centre[None], margin=ranked[second].diameter)[0]:
+            yield ranked[first], ranked[second], centre
 
 
 @dataclass

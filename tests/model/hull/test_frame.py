@@ -91,7 +91,8 @@ def test_a_loose_member_is_named():
 
 def test_the_braces_of_a_designed_hull_are_linked_to_the_axes_of_its_columns():
     hull = families.oc4()
-    frame = hull_with_frame(hull, 13.473e6, base_height=10.0).frame
+    platform, *_ = hull.ballasted(13.473e6, np.zeros(2))
+    frame = hull_with_frame(hull, platform, np.array([0.0, 0.0, 10.0])).frame
     rigid = (beam for beam in frame.beams if np.isinf(beam.sections[0].rigidity).all())
     links = [frame.joints[list(beam.joints)] for beam in rigid]
     columns = np.array([member.start[:2] for member in hull.members if member.upright])
