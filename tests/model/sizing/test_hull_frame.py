@@ -141,5 +141,7 @@ def test_the_published_walls_of_oc4_bear_the_water():
         member("main", (0, 0, -20), (0, 0, 10), 6.5, 0.03),
         member("brace", (0, 0, -17), (29, 0, -17), 1.6, 0.0175),
     ]
-    checks = wall_checks(JoinedHull.of(parts, fairleads=np.zeros((0, 3))), 1025 * 9.81, 355e6 / 1.15)
+    checks = wall_checks(
+        JoinedHull.of(parts, fairleads=np.zeros((0, 3))), 1025 * 9.81, 355e6 / 1.15
+    )
     assert all(0.5 < check.utilisation < 1 for check in checks)
