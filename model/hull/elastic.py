@@ -24,7 +24,7 @@ from scipy.linalg import eigh
 from model.catalogue import MEMBER_LOADS
 from model.describe import brief_repr
 from model.dynamics.dofs import PLATFORM, Dofs
-from model.dynamics.rigid_body import RigidBody
+from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.frame import Beam, BeamFrame, Fields, rigid_motion, work
 from model.hull.strips import hydrostatic_elements, wave_elements
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
@@ -101,6 +101,11 @@ class ElasticHull:
     def is_estimated(self) -> bool:
         """Whether members give the distribution of the loads of one potential-flow body."""
         return not self.bodies and any(member.potential for member in self.members.segments)
+
+    @property
+    def body(self) -> RigidBody:
+        """The beams and the `masses` as one."""
+        return joined([*self.frame.mesh.masses, *(mass.body for mass in self.masses)])
 
     @cached_property
     def _last_modes(self) -> dict[tuple[HydroCoefficients, MooringSystem | None], HullModes]:

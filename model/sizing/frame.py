@@ -48,7 +48,7 @@ def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: NDArray) -> Ela
     Raises
     ------
     ValueError
-        The hull is a barge, or its walls have more mass or inertia than the platform.
+        The hull is a barge, or its walls weigh more than the platform.
     """
     if hull.family == "barge":
         raise ValueError("a barge is no frame of beams")
@@ -115,7 +115,7 @@ def _spans(hull: Hull) -> Iterator[_Span]:
     for member, steel in zip(hull.members, hull.steel, strict=True):
         parts = hull.clear_parts(member)
         density = shell_density(member, parts, steel)
-        is_loaded = member.upright or member.name in with_tanks
+        is_loaded = member.upright or member.ballast or member.name in with_tanks
         yield from (_Span(member, part, density, is_loaded) for part in parts)
 
 

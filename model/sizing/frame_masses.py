@@ -21,7 +21,7 @@ from model.sizing.hull import Hull, Member
 from model.sizing.solids import inside, nearest_fraction, nearest_member
 
 _ON_AXIS = 0.01  # m
-_INERTIA_TOLERANCE = 0.01  # by which the walls alone may exceed the inertia of the platform
+_INERTIA_TOLERANCE = 1e-4  # by which the walls alone may exceed the inertia of the platform
 
 
 def shell_density(member: Member, parts: Sequence[Member], steel: NDArray) -> float:
@@ -45,10 +45,12 @@ def _shells(member: Member, parts: Sequence[Member]) -> NDArray:
 def joint_masses(hull: Hull, frame: BeamFrame, platform: RigidBody) -> tuple[AttachedMass, ...]:
     """Return one mass for each loaded joint, so that they and the beams make up the platform.
 
+    They lack its centre and its inertia only if these are impossible with the walls.
+
     Raises
     ------
     ValueError
-        The walls have more mass or inertia than the platform.
+        The walls weigh more than the platform.
     """
     if platform.mass < hull.steel_mass * (1 - 1e-9):
         raise ValueError("its walls weigh more than the platform")
@@ -134,12 +136,8 @@ def _mapped_onto(bodies: NDArray, required: NDArray, whole: NDArray) -> NDArray:
 
     The change is slight, unless the hull file states the centre of mass or the inertia. The affine
     map is that of least mean square displacement between two distributions with the covariances C
-    and R: C^-1/2 (C^1/2 R C^1/2)^1/2 C^-1/2 (Olkin and Pukelsheim 1982).
-
-    Raises
-    ------
-    ValueError
-        No masses have these moments; `whole` (4, 4) are those of the platform.
+    and R: C^-1/2 (C^1/2 R C^1/2)^1/2 C^-1/2 (Olkin and Pukelsheim 1982). If no masses can have
+    these moments, the bodies only get their mass; `whole` (4, 4) are the moments of the platform.
     """
     (mass, centre, covariance), (new_mass, new_centre, new_covariance) = (
         _central(moments) for moments in (bodies.sum(axis=0), required)
@@ -147,10 +145,7 @@ def _mapped_onto(bodies: NDArray, required: NDArray, whole: NDArray) -> NDArray:
     whole_mass, _, whole_covariance = _central(whole)
     lacking = -new_mass * np.linalg.eigvalsh(new_covariance)[0]
     if lacking > _INERTIA_TOLERANCE * whole_mass * np.trace(whole_covariance):
-        raise ValueError(
-            "its walls alone do not allow the centre of mass and the inertia of the platform;"
-            " correct these or the walls"
-        )
+        return new_mass / mass * bodies
     root, inverse_root = _power(covariance, 0.5), _power(covariance, -0.5)
     affine = np.eye(4)
     affine[:3, :3] = inverse_root @ _power(root @ new_covariance @ root, 0.5) @ inverse_root

@@ -398,13 +398,15 @@ class Hull:
     @cached_property
     def tanks(self) -> tuple[TankSpace, ...]:
         """The tanks of water with their compartments, one in each member that takes ballast."""
+        return self._ballast_spaces if self.ballast_density < DENSEST_WATER else ()
+
+    @cached_property
+    def _ballast_spaces(self) -> tuple[TankSpace, ...]:
         layout = TankLayout(
             density=self.ballast_density,
             compartment_size=self.compartment_size,
             bulkhead_wall=self.bulkhead_wall,
         )
-        if not layout.holds_water:
-            return ()
         holes = united(solid(hollow(m, -m.wall)) for m in self.members if m.hole)
         return tuple(
             TankSpace.of(m.name, layout, solid(m.interior) - holes, m.frame[2], m.bulkhead_heading)
@@ -454,7 +456,8 @@ class Hull:
             If the tanks are too small.
         """
         _, ballast, _ = self.ballasted(platform.mass, platform.mass * platform.centre[:2])
-        spaces = [compartment for tank in self.tanks for compartment in tank.compartments]
+        tanks = self.tanks or self._ballast_spaces
+        spaces = [compartment for tank in tanks for compartment in tank.compartments]
         masses = [tank.mass for tank in ballast.compartments]
         if not masses:  # solid ballast has one level
             level = ballast.tanks[0].level

@@ -79,7 +79,7 @@ def test_a_turned_hull_has_the_same_utilisations(tmp_path, turn):
     expected = {
         name: row.utilisation for name, row in original.criteria.items() if row.limit is not None
     }
-    assert len(expected) == 12
+    assert len(expected) == 15
     # The wave excitation is interpolated between headings, and a life goes with a high power of it.
     assert {name: turned.criteria[name].utilisation for name in expected} == pytest.approx(
         expected, rel=0.03

@@ -262,7 +262,8 @@ def _seastate(hull: Hull, depth: float) -> str:
 
 def _write_frame(model: Model, folder: Path, title: str) -> tuple[RigidBody, dict[str, str]]:
     """Write any elastic hull for SubDyn; return ElastoDyn's platform and the primary's values."""
-    if model.hull is None:
+    # A hull file may state an inertia that no frame has. The study's HullModes then builds one.
+    if model.hull is None or not _is_same(model.hull.body, model.platform):
         return model.platform, {}
     # ElastoDyn cannot turn a platform without inertia, so it gets half of that of one joint.
     masses = list(model.hull.masses)
@@ -274,6 +275,11 @@ def _write_frame(model: Model, folder: Path, title: str) -> tuple[RigidBody, dic
     write_file(folder / "SubDyn.dat", subdyn_text(hull, f"{title}: the hull with its ballast"))
     platform = RigidBody(mass=0.0, centre=model.structure.tower_base, inertia=inertia)
     return platform, {"CompSub": "1", "SubFile": '"SubDyn.dat"'}
+
+
+def _is_same(frame: RigidBody, platform: RigidBody) -> bool:
+    has_inertia = np.allclose(frame.inertia, platform.inertia, atol=1e-3 * platform.inertia.max())
+    return has_inertia and np.allclose(frame.centre, platform.centre, atol=1e-3)
 
 
 def _write_moorings(mooring: MooringSystem, folder: Path) -> dict[str, str]:

@@ -15,7 +15,7 @@ from fowtio.formats.deck.modules import Modules
 from fowtio.study.building.parts import deck_members, study_members
 from fowtio.study.hull_file import read_study_hull
 from fowtio.study.study_file import Study
-from model.dynamics.rigid_body import RigidBody, joined
+from model.dynamics.rigid_body import RigidBody
 from model.hull.elastic import FEWEST_MODES, ElasticHull, SectionLoad, end_loads
 from model.hull.tower import base_moments, tower_beams
 from model.turbine.structure.tower import Tower
@@ -119,8 +119,7 @@ def tower_alerts(modules: Modules, hull: ElasticHull | None, tower: Tower) -> It
 
 def _mass_centre_alerts(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:
     """Yield a warning if the masses on the frame do not have the platform's centre of mass."""
-    frame_body = joined([*hull.frame.mesh.masses, *(mass.body for mass in hull.masses)])
-    distance = np.linalg.norm(frame_body.centre - platform.centre)
+    distance = np.linalg.norm(hull.body.centre - platform.centre)
     if distance > _SAME_CENTRE * np.ptp(hull.frame.joints, axis=0).max():
         text = (
             "The hull's section loads are uncertain, because the centre of the masses on its"

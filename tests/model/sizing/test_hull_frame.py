@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.dynamics.rigid_body import joined
 from model.hull.stress import stress_channels, stressed_ends
+from model.sizing import families
 from model.sizing.frame import hull_with_frame
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.members import MemberLayout
@@ -35,10 +35,6 @@ def framed(layouts, base, ballast=0.0, **values):
     mass = hull.steel_mass + ballast * sum(tank.capacity for tank in hull.tanks)
     platform, *_ = hull.ballasted(mass, hull.lightship[3, :2] * mass / hull.steel_mass)
     return hull, platform, hull_with_frame(hull, platform, np.array(base, dtype=float))
-
-
-def whole(elastic):
-    return joined([*elastic.frame.mesh.masses, *(mass.body for mass in elastic.masses)])
 
 
 def flexibility(frame, point, direction):
@@ -92,7 +88,7 @@ def test_any_members_hold_together_and_have_the_mass_of_the_platform(seed):
     layouts, share = _random_hull(rng), rng.uniform(0.1, 0.8)
     _, platform, elastic = framed(layouts, (0, 0, 13), share, outfit=winch[None])
     assert np.linalg.eigvalsh(elastic.frame.mesh.stiffness).min() > 0
-    found = whole(elastic)
+    found = elastic.body
     assert found.mass == pytest.approx(platform.mass, rel=1e-9)
     assert found.centre == pytest.approx(platform.centre, abs=1e-6)
     assert found.inertia == pytest.approx(platform.inertia, abs=1e-6 * platform.inertia.max())
@@ -109,15 +105,25 @@ def test_the_ballast_of_a_long_tank_is_spread_along_it():
     assert inner == pytest.approx([hull.tanks[0].capacity / 10] * 9, rel=0.002)
 
 
+@pytest.mark.parametrize("density", [1025.0, 2400.0])
+def test_the_ballast_of_a_standard_hull_lies_in_its_tanks(density):
+    hull = replace(families.oc4(), ballast_density=density)
+    platform, ballast, _ = hull.ballasted(13.473e6, np.zeros(2))
+    masses = hull_with_frame(hull, platform, np.array([0.0, 0.0, 10.0])).masses
+    submerged = sum(body.mass for joint, body in masses if joint[2] < 0)
+    assert ballast.moments[3, 3] < submerged < 1.2 * ballast.moments[3, 3]  # with the end plates
+    assert max(np.linalg.norm(body.centre - joint) for joint, body in masses) < 8
+
+
 def test_a_stated_inertia_is_kept_unless_the_walls_exceed_it():
     layouts = [member("spar", (0, 0, -60), (0, 0, 10), 10.0, tanks=WATER)]
     hull, platform, _ = framed(layouts, (0, 0, 10), ballast=0.5)
     stated = replace(platform, centre=platform.centre - [0, 0, 2], inertia=1.2 * platform.inertia)
-    found = whole(hull_with_frame(hull, stated, np.array([0.0, 0.0, 10.0])))
+    found = hull_with_frame(hull, stated, np.array([0.0, 0.0, 10.0])).body
     assert found.centre == pytest.approx(stated.centre, abs=1e-6)
     assert found.inertia == pytest.approx(stated.inertia, abs=1e-6 * stated.inertia.max())
-    with pytest.raises(ValueError, match="walls alone"):
-        hull_with_frame(hull, replace(platform, inertia=platform.inertia / 9), np.zeros(3))
+    found = hull_with_frame(hull, replace(platform, inertia=platform.inertia / 9), np.zeros(3)).body
+    assert found.inertia[0, 0] == pytest.approx(platform.inertia[0, 0], rel=0.01)
 
 
 def test_concrete_has_no_criteria_of_steel():
