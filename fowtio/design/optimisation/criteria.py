@@ -128,7 +128,7 @@ def _of_members(loads: FatigueStudy, of_hull: Mapping[str, float]) -> dict[str, 
 
 def _stalled_damping(table: LoadTable) -> float:
     """Return the least damping ratio of the tower under a parked rotor in the design storms."""
-    storms = [c for c in table.all_cases if c.parked and c.safety and _depends_on_floater(c)]
+    storms = [case for case in table.all_cases if case.parked and case.safety]
     ratios = (
         ratio
         for point in solve_operating_points(table.model, storms, table.settings)
@@ -237,12 +237,7 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
 
 def curable_failures(loads: FatigueStudy) -> list[LoadCase]:
     """Return the load cases without a result that another floater may be able to bear."""
-    return [case for case, _ in loads.loads.failed if _depends_on_floater(case)]
-
-
-def _depends_on_floater(case: LoadCase) -> bool:
-    """At the large yaw errors of DLC 6.2 and 6.3, the stall of the blades alone decides."""
-    return not case.shutdown and case.design_case not in ("6.2", "6.3")
+    return [case for case, _ in loads.loads.failed if not case.shutdown]
 
 
 def _fatigue_cases(cases: Sequence[LoadCase], damage: np.ndarray) -> list[LoadCase]:
