@@ -11,6 +11,8 @@ from fowtio.analysis.operating_point import OperatingPoint
 from model.turbine.control.controller import RotorController
 from model.turbine.structure.resonance import TOWER_SHARE, FrequencyMargin, frequency_margin
 
+_ON_SOFT_HULL = 0.02  # the least participation of the tower in a mode of the hull that sways it
+
 
 def tower_margin(
     model: Model, point: OperatingPoint, speeds: Sequence[float]
@@ -22,15 +24,22 @@ def tower_margin(
     """
     if point.operation.parked or not point.turbine.rotor_speed:
         return None
-    bending_dofs = model.tower_modes
-    if model.tower_in_subdyn:  # the tower bends in the modes of the hull
-        bending_dofs = (*bending_dofs, *model.tower_base.modes) if model.tower_base else ()
     modes = point.modes
-    is_bending = np.isin(point.system.dofs, bending_dofs)
-    shares = modes.participation[is_bending].sum(axis=0)  # the tower's share in each mode
-    tower_modes = np.flatnonzero(shares >= TOWER_SHARE)
-    frequencies = {modes.names[k]: float(modes.frequency[k]) for k in tower_modes}
+    frequencies = {modes.names[k]: float(modes.frequency[k]) for k in swaying_modes(model, point)}
     return frequency_margin(frequencies, speeds, model.rotor.blades)
+
+
+def swaying_modes(model: Model, point: OperatingPoint) -> np.ndarray:
+    """Return the indices of the modes in which the tower sways, by its bending or the hull's."""
+    hull_dofs = model.tower_base.modes if model.tower_base else ()
+    of_tower, of_hull = (
+        point.modes.participation[np.isin(point.system.dofs, dofs)].sum(axis=0)
+        for dofs in (model.tower_modes, hull_dofs)
+    )
+    if model.tower_in_subdyn:  # the tower bends in the modes of the hull
+        return np.flatnonzero((of_tower + of_hull >= TOWER_SHARE) & bool(hull_dofs))
+    # Under a stiff tower, a soft hull does most of the bending.
+    return np.flatnonzero(of_tower + of_hull * (of_tower >= _ON_SOFT_HULL) >= TOWER_SHARE)
 
 
 def controlled_speeds(model: Model) -> tuple[float, ...]:

@@ -21,6 +21,7 @@ from model.hull.frame import Beam, BeamFrame, beam_axes
 from model.hull.sections import BeamSection, box_section, rigid_section, tube_section
 from model.hydro.strip.members import Members, StripMember
 from model.hydro.strip.shape import between
+from model.reuse import cached_property
 from model.sizing.frame_masses import joint_masses, shell_density
 from model.sizing.hull import Hull, Member
 from model.sizing.solids import (
@@ -56,7 +57,7 @@ def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: NDArray) -> Ela
     links = list(_links(hull, spans))
     seat = _nearest(spans, tower_base).joint_near(tower_base)
 
-    frame = _Assembly()
+    frame = _FrameParts()
     for span in spans:
         for low, high in pairwise(sorted(span.stations)):
             frame.add(span.part.points([low, high]), span.sections(low, high), span.part)
@@ -71,7 +72,7 @@ def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: NDArray) -> Ela
     )
 
 
-@dataclass(eq=False)
+@dataclass(frozen=True, eq=False)
 class _Span:
     """A `part` of a member that becomes beams, which end at `stations`, fractions of its length.
 
@@ -83,12 +84,13 @@ class _Span:
     part: Member
     density: float
     is_loaded: bool
-    stations: list[float] = field(init=False)
 
-    def __post_init__(self) -> None:
+    @cached_property
+    def stations(self) -> list[float]:
+        """Even ones at first; `joint_near` adds others."""
         part = self.part
         count = np.ceil(part.length / (_STATIONS * part.diameter)) if self.is_loaded else 1
-        self.stations = np.linspace(0.0, 1.0, int(count) + 1).tolist()
+        return np.linspace(0.0, 1.0, int(count) + 1).tolist()
 
     def joint_near(self, point: NDArray) -> NDArray:
         """Return the joint (3,) at which a point is attached; add a station if none is close."""
@@ -106,7 +108,7 @@ class _Span:
         material = (*(_CONCRETE if part.is_concrete else _STEEL), self.density)
         sizes = between(part.size, between([low, high], [0.0, 0.25, 0.75, 1.0]))
         if part.sides:
-            return [box_section(*material, *size, part.wall) for size in sizes]
+            return [box_section(*material, a, b, part.wall) for a, b in sizes]
         return [tube_section(*material, diameter, part.wall) for diameter, _ in sizes]
 
 
@@ -171,8 +173,8 @@ def _contacts(ranked: Sequence[Member]) -> Iterator[tuple[Member, Member, NDArra
             yield ranked[first], ranked[second], centre
 
 
-@dataclass
-class _Assembly:
+@dataclass(frozen=True)
+class _FrameParts:
     """The beams so far, and the indices of their joints by position."""
 
     joints: dict[tuple[float, ...], int] = field(default_factory=dict)

@@ -6,10 +6,12 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.resonance import swaying_modes
 from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.model import HULL_OPTIONS
 from fowtio.openfast.runs import Plan, write_runs
 from fowtio.study.design_physics import with_design_physics
+from model.conventions import PLATFORM_DOFS
 from validation.scripts import hull_frame
 
 pytestmark = pytest.mark.extended
@@ -91,6 +93,17 @@ def test_the_bodies_of_openfast_add_up_to_the_hull(from_deck, result, tmp_path):
     assert tower_frequency(elastic.point) == pytest.approx(tower_frequency(result.point), rel=0.01)
     moments = [each.statistics["TwrBsMyt"].std for each in (elastic, result)]
     assert moments[0] == pytest.approx(moments[1], rel=0.05)
+
+
+def test_the_margin_finds_a_stiff_tower_on_a_soft_hull(new):
+    """The girders do most of the bending, so the tower sways nearly as a rigid one."""
+    hull = replace(new.model(HULL_OPTIONS), dofs=(*PLATFORM_DOFS, "tower_fa1", "tower_ss1"))
+    model = hull.scaled("tower.stiffness_fa", 25.0).scaled("tower.stiffness_ss", 25.0)
+    point = fowtio.analyse(model, [hull_frame.CALM])[0].point
+    swaying = point.modes.frequency[swaying_modes(model, point)]
+    with_rigid_tower = replace(model, dofs=PLATFORM_DOFS)
+    modes = fowtio.analyse(with_rigid_tower, [hull_frame.CALM])[0].point.modes
+    assert swaying.min() == pytest.approx(np.sort(modes.frequency)[6], rel=0.06)
 
 
 def test_the_girders_carry_the_turbine_by_statics(new, from_deck):
