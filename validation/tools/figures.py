@@ -56,9 +56,9 @@ OF_COMMANDS = {
     ),
     "passing_design": (
         [
-            "init final --hull final.toml --site sardinia --no-tune",
+            "init final --hull final.toml --site sardinia",
             "loads final/final.fowt --site sardinia --dlc 1.2,1.6,6.1 --jobs 2 --offset-limit 40"
-            " --heel-limit 12 --acceleration-limit 4 --air-gap-limit 1.5",
+            " --heel-limit 12 --acceleration-limit 4",
         ],
         "loads.html",
     ),
