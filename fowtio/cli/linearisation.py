@@ -131,10 +131,11 @@ def mbc(
 
 
 @app.command(
+    cls=in_groups({"Operating point": "case loop steady_wind", "Inputs": "heading waves inputs"}),
     epilog=examples(
         "statespace my_study/oc4.fowt --case storm",
         "statespace my_study/oc4_operating.fowt --case op18 --loop open",
-    )
+    ),
 )
 @presented
 def statespace(
