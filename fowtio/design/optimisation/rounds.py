@@ -26,7 +26,7 @@ from fowtio.design.optimisation.results import (
     shown_quantities,
 )
 from fowtio.design.optimisation.search import pareto_front, polish, polish_front, search
-from fowtio.design.optimisation.slopes import descend
+from fowtio.design.optimisation.slopes import ROUGH_VIOLATION, descend
 from fowtio.design.optimisation.verification import TunedStudy, tuned_study, verify
 from fowtio.errors import CheckError, ModelError
 from fowtio.lazy import joblib
@@ -277,8 +277,13 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
         last.verification.meets_criteria and not last.violations
     ):  # an active constraint was too severe
         return bool(((expected < _ROOM / 2) & (found > _ROOM)).any())
-    if not last.archive.feasible[last.shown]:  # it nearly passes, or the search was too severe
-        return len(found) > 0 and min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
+    if not last.archive.feasible[last.shown]:
+        if not len(found):
+            return False
+        if last.verification.is_coarse and expected.min() > -ROUGH_VIOLATION:
+            return True  # the first search leaves small violations to the second
+        # It nearly passes, or the search was too severe.
+        return min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
     is_unstable = last.verification.study.margin <= 0
     has_failed_cases = bool(criteria and curable_failures(last.verification.loads))
     is_overloaded = any(verified[c.quantity] > 1 for c in criteria if c.quantity in CRITERIA)

@@ -34,6 +34,7 @@ They are taken over the points of the `LogScale`; see also `objective_unit` and 
 _DIFFERENCE = 0.12  # of the range of a variable; a smaller step would measure the noise
 _SMALLEST_RADIUS = 0.01  # of the ranges
 _LEAST_GAIN, _ROUGH_GAIN = 0.002, 0.01  # relative falls of the objective that are worth a design
+ROUGH_VIOLATION = 0.1  # less than the error of criteria that are still to be corrected
 _INSIDE = 0.003  # slack at which a step aims, so that small errors leave the design feasible
 _PENALTY = 20.0  # on a violation in a plan, so that feasibility comes first
 _USUAL_PRICE = 1.5  # about the relative rise of the objective per violation that is removed
@@ -65,7 +66,8 @@ def descend(
     repairs : bool
         Whether to end at the first feasible design, which is then near the start.
     rough : bool
-        Whether the criteria are still to be corrected, so that small gains are worth no design.
+        Whether the criteria are still to be corrected, so that neither a small gain nor a small
+        violation is worth another design.
     """
     trials = _Trials(archive, objective, constraints, LogScale.of(archive.space), budget)
     index, values, slopes = trials.begin(start, known or {})
@@ -106,6 +108,8 @@ def descend(
         setbacks = 0 if is_better else setbacks + 1
         if is_better:
             index, values = target, found
+        elif rough and _violation(values) < ROUGH_VIOLATION:
+            break
         elif setbacks % 2 == 0 and trials.can_renew:
             slopes, measured_at = trials.renewed(index, values, slopes, target - index), index
         elif setbacks > 2 and radius == _SMALLEST_RADIUS:
@@ -258,10 +262,13 @@ class _Trials:
 
     def begin(self, start: np.ndarray, known: Slopes) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return the grid indices of the first design, its values, and the slopes there."""
-        if all(name in known for name in self.names):
+        if known:
             (values,) = self.solve(start[None])
-            if np.isfinite(values).all():
-                return start, values, np.transpose([known[name] for name in self.names])
+            # A new constraint that holds begins without slopes, and gets them from Broyden's rule.
+            violated = {name for name, slack in zip(self.names, values, strict=True) if slack < 0}
+            if np.isfinite(values).all() and violated <= known.keys():
+                slopes = [known.get(name, np.zeros(len(start))) for name in self.names]
+                return start, values, np.transpose(slopes)
 
         steps = self.differences(start, _DIFFERENCE)
         neighbours = np.clip(start + np.diag(steps), *self.scale.bounds)

@@ -104,6 +104,17 @@ def test_known_slopes_save_the_differences():
     assert np.count_nonzero(second.indices[1] - start) == 2  # a step, and no difference
 
 
+@pytest.mark.parametrize(("most", "takes_differences"), [(20.0, False), (8.0, True)])
+def test_a_new_constraint_needs_differences_only_if_it_is_violated(most, takes_differences):
+    limit = [Constraint(quantity="stress_utilisation", relation="<=", limit=0.9)]
+    first, second = hyperbola(), hyperbola()
+    start = first.space.indices((4.5, 1.2))[0]  # its cost is 9.3
+    slopes = descend(first, "cost", limit, start, 0.4, budget=20)
+    limit.append(Constraint(quantity="cost", relation="<=", limit=most))
+    descend(second, "cost", limit, start, 0.4, budget=2, known=slopes)
+    assert (np.count_nonzero(second.indices[1] - start) == 1) == takes_differences
+
+
 @pytest.mark.extended
 def test_a_descent_resumes_from_its_history(tmp_path):
     first = least_cost(hyperbola(tmp_path / "history.nc"), (3, 3))
