@@ -29,12 +29,12 @@ plugins:
   - mkdocstrings:
       handlers:
         python:
-          paths: [.]
+          paths: [., model]
           options:
             docstring_style: numpy
             show_root_heading: true
             show_source: false
-            preload_modules: [model]
+            preload_modules: [fowtio_model]
             show_bases: false
             heading_level: 3
             separate_signature: true

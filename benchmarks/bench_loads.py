@@ -51,7 +51,8 @@ def command(folder: Path, *words: object) -> tuple[float, float, float, dict]:
     """Run `fowtio loads`; return elapsed and processor time [s], peak memory [MB] and its JSON."""
     arguments = [*map(str, (sys.executable, "-m", "fowtio", "loads", *words)), "--no-figures"]
     arguments.append("--as-is")  # the times remain comparable with those of earlier versions
-    own = {"PYTHONPATH": str(ROOT), "FOWTIO_CACHE": mkdtemp(dir=folder)}  # no earlier results
+    clone = os.pathsep.join([str(ROOT), str(ROOT / "model")])
+    own = {"PYTHONPATH": clone, "FOWTIO_CACHE": mkdtemp(dir=folder)}  # no earlier results
     environment, start = os.environ | ONE_THREAD | own, time.monotonic()
     with subprocess.Popen(
         [*arguments, "--json"], cwd=folder, env=environment, stdout=subprocess.PIPE

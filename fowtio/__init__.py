@@ -25,7 +25,6 @@ from __future__ import annotations
 
 import ast
 import importlib
-import importlib.util
 import warnings
 from pathlib import Path
 
@@ -56,7 +55,7 @@ def __getattr__(name: str) -> object:
         warnings.warn(text, DeprecationWarning, stacklevel=2)
         return __getattr__("validate")
     if name not in _PUBLIC:
-        from model.names import nearest
+        from fowtio_model.names import nearest
 
         hint = nearest(name, _PUBLIC)
         raise AttributeError(f"module 'fowtio' has no attribute {name!r}" + (hint and f"; {hint}"))
@@ -67,21 +66,3 @@ def __getattr__(name: str) -> object:
 
 def __dir__() -> list[str]:
     return __all__
-
-
-def _check_model_package() -> None:
-    """Raise ImportError if another module named `model` hides the physics of fowtio."""
-    spec = importlib.util.find_spec("model")
-    expected = Path(__file__).parent.parent / "model" / "__init__.py"
-    if spec is None or spec.origin is None:
-        raise ImportError(f"fowtio's package {expected.parent} is missing; install fowtio again")
-    origin = Path(spec.origin)
-    if origin.resolve() != expected.resolve():
-        other = origin.parent if origin.name == "__init__.py" else origin
-        raise ImportError(
-            f"{other} collides with fowtio's own package 'model', because Python imports only one "
-            f"module of that name. Rename it, for example to my_{other.name}."
-        )
-
-
-_check_model_package()

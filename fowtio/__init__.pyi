@@ -63,11 +63,11 @@ from fowtio.validation.fmu.comparison import simulate_fmu as simulate_fmu
 from fowtio.validation.results import Validation as Validation
 from fowtio.validation.study import StudyValidation as StudyValidation
 from fowtio.validation.validate import validate as validate
-from model.dynamics.settings import Settings as Settings
-from model.environment.current import Current as Current
-from model.environment.sea import SeaState as SeaState
-from model.system.points import Point as Point
-from model.turbine.aero.aerodynamics import Parked as Parked
-from model.turbine.structure.tube import TowerTube as TowerTube
+from fowtio_model.dynamics.settings import Settings as Settings
+from fowtio_model.environment.current import Current as Current
+from fowtio_model.environment.sea import SeaState as SeaState
+from fowtio_model.system.points import Point as Point
+from fowtio_model.turbine.aero.aerodynamics import Parked as Parked
+from fowtio_model.turbine.structure.tube import TowerTube as TowerTube
 
 __version__: str

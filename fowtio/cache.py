@@ -28,15 +28,15 @@ import scipy
 from fowtio.atomic import remove_file, store_arrays, stored_arrays, write_file
 from fowtio.errors import OutputError
 from fowtio.lazy import imported
-from model.compiled import hooks
-from model.reuse import read_only
-from model.values import fingerprint
+from fowtio_model.compiled import hooks
+from fowtio_model.reuse import read_only
+from fowtio_model.values import fingerprint
 
 CACHE_VARIABLE, REUSE_VARIABLE = "FOWTIO_CACHE", "FOWTIO_REUSE"
 SIZE_VARIABLE = "FOWTIO_CACHE_MB"
 MAX_BYTES = 200e6  # of the stored values, by default; about 400 closed-loop simulations
 _BETWEEN_CHECKS = 0.05  # of that limit; listing the folder takes longer than writing a value
-_PACKAGES = ("fowtio", "model")
+_PACKAGES = ("fowtio", "fowtio_model")
 
 _in_memory: dict[str, dict[str, Any]] = defaultdict(dict)
 _unchecked_bytes: dict[Path, float] = {}  # by folder, written since its size was checked
@@ -253,6 +253,8 @@ def _decoded(value: Any, arrays: Any) -> Any:
         return items
     # Any other kind names a dataclass. Only those of the model are built from a file.
     module, name = kind.split(":")
-    if not module.startswith("model.") or not is_dataclass(cls := vars(sys.modules[module])[name]):
+    if not module.startswith("fowtio_model.") or not is_dataclass(
+        cls := vars(sys.modules[module])[name]
+    ):
         raise ValueError(f"{kind} is no data type of the model")
     return cls(**items)  # type: ignore[operator]

@@ -24,12 +24,12 @@ from fowtio.formats.openfast.wind_files import UniformWindTable, read_uniform_wi
 from fowtio.platform_motion import LARGEST_ANGLE
 from fowtio.platform_motion import Oscillation as Oscillation
 from fowtio.platform_motion import PlatformMotion as PlatformMotion
-from model.conventions import PLATFORM_DOFS
-from model.environment.sea import SeaState
-from model.environment.wind import GUST_DURATION, gust_magnitude, operating_gust
-from model.mooring.connections import after_failure, end_points
-from model.mooring.system import mooring_forces
-from model.turbine.structure.kinematics import BLADE_CHANNELS, ROOT_CHANNELS
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import GUST_DURATION, gust_magnitude, operating_gust
+from fowtio_model.mooring.connections import after_failure, end_points
+from fowtio_model.mooring.system import mooring_forces
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS, ROOT_CHANNELS
 
 EVENT_STEP = 0.05  # s; it misses a peak of the first tower mode by 0.3 %
 SETTLING = 200.0  # s before an event, in which the response to the waves builds up

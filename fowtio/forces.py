@@ -1,8 +1,8 @@
 """The classes with which to add forces and bodies to a model, in `Model.forces`."""
 
-from model.dynamics.dofs import PLATFORM, Body, RigidMotion
-from model.dynamics.excitation import Excitation
-from model.dynamics.force import (
+from fowtio_model.dynamics.dofs import PLATFORM, Body, RigidMotion
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.dynamics.force import (
     Channel,
     ConstantMatrices,
     Force,
@@ -10,12 +10,12 @@ from model.dynamics.force import (
     LinearTerms,
     PointForce,
 )
-from model.dynamics.motion import Motion
-from model.hydro.drag.elements import DragMembers
-from model.hydro.drag.forces import MorisonDrag
-from model.hydro.forces import PotentialFlow
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.system import MooringSystem
+from fowtio_model.dynamics.motion import Motion
+from fowtio_model.hydro.drag.elements import DragMembers
+from fowtio_model.hydro.drag.forces import MorisonDrag
+from fowtio_model.hydro.forces import PotentialFlow
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.mooring.system import MooringSystem
 
 __all__ = [
     "PLATFORM",

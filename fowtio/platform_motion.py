@@ -15,9 +15,9 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.series.record import PLATFORM, Record, RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import log
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.reuse import cached_property
-from model.timeseries.derivatives import with_derivatives
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.reuse import cached_property
+from fowtio_model.timeseries.derivatives import with_derivatives
 
 LARGEST_ANGLE = 0.5  # rad; larger angles were probably meant in degrees
 AZIMUTH = "Azimuth"

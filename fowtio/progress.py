@@ -12,8 +12,8 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 
 from fowtio.threads import one_thread
-from model import trace
-from model.names import require_known_keywords
+from fowtio_model import trace
+from fowtio_model.names import require_known_keywords
 
 Progress = Callable[[str], object]  # receives the text of each message
 

@@ -15,8 +15,8 @@ import numpy as np
 from numpy.typing import DTypeLike
 
 from fowtio.errors import OutputError
-from model.reuse import read_only
-from model.storage import LargeArray
+from fowtio_model.reuse import read_only
+from fowtio_model.storage import LargeArray
 
 IN_MEMORY = 200e6  # bytes of an array at most, such as the wind field of 20 minutes
 _STORE_IN_MEMORY = 20_000_000  # bytes; a run of a dozen load cases needs no temporary file

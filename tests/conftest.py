@@ -24,12 +24,12 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.frequencies import load_case_grid
 from fowtio.results.case_result import LabelledResult
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.drag.elements import DragMembers, no_drag
-from model.system.assemble import assemble
-from model.turbine.structure.turbine import TurbineMatrices
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.drag.elements import DragMembers, no_drag
+from fowtio_model.system.assemble import assemble
+from fowtio_model.turbine.structure.turbine import TurbineMatrices
 from validation.tools.third_party import MANIFEST, SHARED
 
 # No test may depend on the speed of the machine.

@@ -28,9 +28,9 @@ from fowtio.report.table import Table, columns
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import Study
 from fowtio.validation.decay import compare_decay
-from model.mooring.system import mooring_state
-from model.timeseries.errors import rao_error
-from model.timeseries.estimation import Estimate, smooth_like_welch
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.timeseries.errors import rao_error
+from fowtio_model.timeseries.estimation import Estimate, smooth_like_welch
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent

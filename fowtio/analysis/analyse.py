@@ -33,10 +33,10 @@ from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.analysis.solved import SolvedBatch
 from fowtio.progress import log
-from model.dynamics.excitation import Excitation
-from model.dynamics.settings import Settings
-from model.system.closed_loop import RotorSimulation
-from model.system.response import Response, solve
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.system.closed_loop import RotorSimulation
+from fowtio_model.system.response import Response, solve
 
 
 def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:

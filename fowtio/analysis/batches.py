@@ -16,11 +16,11 @@ from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.rotor_simulation import rotor_simulations
-from model.dynamics.excitation import wave_headings
-from model.dynamics.settings import Settings
-from model.frequencies import Peak
-from model.hydro.qtf import QTF
-from model.system.closed_loop import RotorSimulation
+from fowtio_model.dynamics.excitation import wave_headings
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.frequencies import Peak
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.system.closed_loop import RotorSimulation
 
 # Load cases times frequencies in one batch. For OC4, four times as many need 200 MB more and save
 # 6 % of the time.

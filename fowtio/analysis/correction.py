@@ -23,12 +23,12 @@ from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import ProgressBar
-from model.conventions import even_angles
-from model.frequencies import midpoints
-from model.loads.counted import counted_statistics
-from model.loads.resultants import components
-from model.loads.statistics import Statistics, join
-from model.mooring.channels import is_tension
+from fowtio_model.conventions import even_angles
+from fowtio_model.frequencies import midpoints
+from fowtio_model.loads.counted import counted_statistics
+from fowtio_model.loads.resultants import components
+from fowtio_model.loads.statistics import Statistics, join
+from fowtio_model.mooring.channels import is_tension
 
 RECORD = 1800.0  # s at full scale; it has all frequencies of the default grid
 _SAMPLES = 14400  # of a record, which resolve loads of 2 Hz

@@ -11,17 +11,17 @@ from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.turbine.selection import turbine_kind
 from fowtio.analysis.turbine_point import TurbinePoint
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices, widen
-from model.environment.current import Current, current_velocity
-from model.hydro.coefficients import without_members
-from model.hydro.drag.elements import steady_drag, steady_drag_stiffness
-from model.loads.tower_forces import PointLoad, point_loads
-from model.loads.water import HydroLoads
-from model.mooring.network import at_water_level
-from model.system.assemble import MeanPosition, System, assemble
-from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
-from model.turbine.structure.contributions import (
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.environment.current import Current, current_velocity
+from fowtio_model.hydro.coefficients import without_members
+from fowtio_model.hydro.drag.elements import steady_drag, steady_drag_stiffness
+from fowtio_model.loads.tower_forces import PointLoad, point_loads
+from fowtio_model.loads.water import HydroLoads
+from fowtio_model.mooring.network import at_water_level
+from fowtio_model.system.assemble import MeanPosition, System, assemble
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
+from fowtio_model.turbine.structure.contributions import (
     constrained_dofs,
     constraint_contribution,
     fairlead_inertia,
@@ -29,11 +29,11 @@ from model.turbine.structure.contributions import (
     platform_contribution,
     turbine_contribution,
 )
-from model.turbine.structure.dampers import DamperTerms, damper_contributions
-from model.turbine.structure.elastic_base import TowerBase, TurbineOnHull
-from model.turbine.structure.frame import with_platform
-from model.turbine.structure.interface import LinearTurbine
-from model.turbine.structure.turbine import TurbineMatrices
+from fowtio_model.turbine.structure.dampers import DamperTerms, damper_contributions
+from fowtio_model.turbine.structure.elastic_base import TowerBase, TurbineOnHull
+from fowtio_model.turbine.structure.frame import with_platform
+from fowtio_model.turbine.structure.interface import LinearTurbine
+from fowtio_model.turbine.structure.turbine import TurbineMatrices
 
 
 def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:

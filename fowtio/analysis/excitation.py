@@ -11,10 +11,10 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.member_qtf import drift_of_members
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from model.dynamics.excitation import Excitation
-from model.environment.sea import directional_spectrum
-from model.hydro.qtf import QTF, RELATIVE_STEP
-from model.hydro.slow_drift import waves_on_grid, with_drift_of
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.environment.sea import directional_spectrum
+from fowtio_model.hydro.qtf import QTF, RELATIVE_STEP
+from fowtio_model.hydro.slow_drift import waves_on_grid, with_drift_of
 
 
 def wave_drift(model: Model, point: OperatingPoint, case: LoadCase) -> QTF | None:

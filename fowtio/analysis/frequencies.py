@@ -13,12 +13,12 @@ import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
-from model.dynamics.settings import Settings
-from model.environment.rotor_wind import RotorSensitivity
-from model.environment.sea import SeaState, spectrum_edges
-from model.frequencies import Peak, frequency_grid, integration_weights, unresolved_peaks
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs
-from model.mooring.channels import is_tension
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.rotor_wind import RotorSensitivity
+from fowtio_model.environment.sea import SeaState, spectrum_edges
+from fowtio_model.frequencies import Peak, frequency_grid, integration_weights, unresolved_peaks
+from fowtio_model.loads.channels import ROTOR_CHANNELS, LinearOutputs
+from fowtio_model.mooring.channels import is_tension
 
 MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import ElasticHull
-from model.mooring.network import MooringSystem
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.hull.elastic import ElasticHull
+from fowtio_model.mooring.network import MooringSystem
 
 
 class Input(NamedTuple):

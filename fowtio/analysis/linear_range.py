@@ -10,13 +10,13 @@ import numpy as np
 
 from fowtio.alerts import WARNING_EFFECT
 from fowtio.analysis.results import LoadCaseResult, Nonlinearity
-from model.loads.line_tension import shape_effects
-from model.loads.non_gaussian import channel_shape
-from model.loads.resultants import COMPONENTS, HEEL, OFFSET
-from model.loads.taut_lines import stiffness_range, tension_shortfall
-from model.mooring.channels import is_tension, upper_tensions
-from model.mooring.lumped_mass import can_be_integrated
-from model.mooring.system import tension_names
+from fowtio_model.loads.line_tension import shape_effects
+from fowtio_model.loads.non_gaussian import channel_shape
+from fowtio_model.loads.resultants import COMPONENTS, HEEL, OFFSET
+from fowtio_model.loads.taut_lines import stiffness_range, tension_shortfall
+from fowtio_model.mooring.channels import is_tension, upper_tensions
+from fowtio_model.mooring.lumped_mass import can_be_integrated
+from fowtio_model.mooring.system import tension_names
 
 ROTATION, LARGE_OFFSETS, TAUT, SHAPE = "rotation", "offset", "taut", "shape"  # the kinds
 LARGE_ANGLE, LARGE_OFFSET = 15.0, 0.25  # degrees, and a fraction of the depth

@@ -8,10 +8,10 @@ from typing import ClassVar, NamedTuple
 import numpy as np
 
 from fowtio.errors import ModelError, require_type
-from model.environment.current import Current
-from model.environment.sea import SeaState
-from model.names import explains_mistakes
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.names import explains_mistakes
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
 SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point

@@ -10,11 +10,11 @@ from fowtio.analysis.load_case import SAME_SPEED, LoadCase, point_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError, require_type
-from model.describe import brief_repr
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
-from model.mooring.system import MooringState
-from model.reuse import cached_property
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.mooring.system import MooringState
+from fowtio_model.reuse import cached_property
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -16,8 +16,8 @@ from fowtio.analysis.batches import Batch
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from model.loads.statistics import Statistics, statistics
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.loads.statistics import Statistics, statistics
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 ROTOR_POSITIONS = 4  # of a parked rotor at an unknown azimuth; a blade then stands every 30°
 

@@ -10,9 +10,9 @@ from fowtio.analysis.load_case import Operation, point_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.conventions import dof_unit
-from model.system.assemble import MeanPosition, System, equilibrium
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.conventions import dof_unit
+from fowtio_model.system.assemble import MeanPosition, System, equilibrium
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 MAX_LINEARISATIONS = 8
 # The turbine is linearised again until its position changes less. The equilibrium follows the last

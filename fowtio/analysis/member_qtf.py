@@ -7,14 +7,14 @@ from collections.abc import Sequence
 import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.dynamics.excitation import WIND_INPUTS, Excitation, wave_headings
-from model.environment.sea import SeaState, moments, wave_spectrum
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.member_qtf import DriftMembers, member_drift, scattered_drift
-from model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
-from model.system.response import solve
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.excitation import WIND_INPUTS, Excitation, wave_headings
+from fowtio_model.environment.sea import SeaState, moments, wave_spectrum
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.member_qtf import DriftMembers, member_drift, scattered_drift
+from fowtio_model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
+from fowtio_model.system.response import solve
 
 # Over the frequency scale of the hull; 0.1 to 2 rad/s for OC4. Waves shorter than 0.65 times its
 # length scale drive no slow drift.

@@ -13,12 +13,12 @@ import numpy as np
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.solved import point_statistics
-from model.hull.stress import LOADS, POINTS, stress_channels
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_mean, join_outputs
-from model.loads.lifetime import grouped_moments
-from model.loads.members import MemberLoads
-from model.loads.statistics import Statistics, join, moment_statistics, with_periodic
-from model.reuse import shared_results
+from fowtio_model.hull.stress import LOADS, POINTS, stress_channels
+from fowtio_model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_mean, join_outputs
+from fowtio_model.loads.lifetime import grouped_moments
+from fowtio_model.loads.members import MemberLoads
+from fowtio_model.loads.statistics import Statistics, join, moment_statistics, with_periodic
+from fowtio_model.reuse import shared_results
 
 _HOT_SPOTS = 12  # points with the largest stresses, whose extremes need not be Gaussian
 

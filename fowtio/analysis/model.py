@@ -24,40 +24,40 @@ from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError, require_type
-from model.conventions import PLATFORM_DOFS, about_axis, freeze, tilt_stiffness
-from model.dynamics.force import ConstantMatrices, Force, force_problems
-from model.dynamics.rigid_body import RigidBody, joined
-from model.dynamics.settings import Settings
-from model.environment.current import Current
-from model.froude import froude_scale
-from model.hull.elastic import ElasticHull
-from model.hull.loads import HullLoads
-from model.hull.tower import base_moments
-from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients, infinite_added_mass
-from model.hydro.drag.elements import DragMembers, no_drag
-from model.hydro.drag.linearisation import DRAG_MODELS
-from model.hydro.drag.surface import SurfaceDrag
-from model.hydro.evidence import buoyancy_force, weight_of
-from model.hydro.member_qtf import DriftMembers
-from model.hydro.qtf import QTF
-from model.loads.sections import ExtraOutputs
-from model.mooring.system import MooringSystem, line_pull, mooring_state
-from model.names import suggestion
-from model.reuse import cached_property, read_only
-from model.turbine.aero.aerodynamics import Aerodynamics, Parked
-from model.turbine.aero.performance import RotorTable
-from model.turbine.control.controller import RotorController, rosco_gains
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.structure.blade import Blade
-from model.turbine.structure.contributions import additional_contribution
-from model.turbine.structure.dampers import Damper
-from model.turbine.structure.elastic_base import BaseModes, TowerBase
-from model.turbine.structure.matrices import structural_matrices
-from model.turbine.structure.total_mass import tower_and_top_mass
-from model.turbine.structure.tower import TOWER_MODES, Tower
-from model.turbine.structure.tower_fe import tower_on_floater
-from model.turbine.structure.tube import TowerTube, material_of, tube_of, with_tube
-from model.turbine.structure.turbine import (
+from fowtio_model.conventions import PLATFORM_DOFS, about_axis, freeze, tilt_stiffness
+from fowtio_model.dynamics.force import ConstantMatrices, Force, force_problems
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.current import Current
+from fowtio_model.froude import froude_scale
+from fowtio_model.hull.elastic import ElasticHull
+from fowtio_model.hull.loads import HullLoads
+from fowtio_model.hull.tower import base_moments
+from fowtio_model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients, infinite_added_mass
+from fowtio_model.hydro.drag.elements import DragMembers, no_drag
+from fowtio_model.hydro.drag.linearisation import DRAG_MODELS
+from fowtio_model.hydro.drag.surface import SurfaceDrag
+from fowtio_model.hydro.evidence import buoyancy_force, weight_of
+from fowtio_model.hydro.member_qtf import DriftMembers
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.mooring.system import MooringSystem, line_pull, mooring_state
+from fowtio_model.names import suggestion
+from fowtio_model.reuse import cached_property, read_only
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics, Parked
+from fowtio_model.turbine.aero.performance import RotorTable
+from fowtio_model.turbine.control.controller import RotorController, rosco_gains
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.structure.blade import Blade
+from fowtio_model.turbine.structure.contributions import additional_contribution
+from fowtio_model.turbine.structure.dampers import Damper
+from fowtio_model.turbine.structure.elastic_base import BaseModes, TowerBase
+from fowtio_model.turbine.structure.matrices import structural_matrices
+from fowtio_model.turbine.structure.total_mass import tower_and_top_mass
+from fowtio_model.turbine.structure.tower import TOWER_MODES, Tower
+from fowtio_model.turbine.structure.tower_fe import tower_on_floater
+from fowtio_model.turbine.structure.tube import TowerTube, material_of, tube_of, with_tube
+from fowtio_model.turbine.structure.turbine import (
     Drivetrain,
     Rotor,
     TurbineStructure,
@@ -65,7 +65,7 @@ from model.turbine.structure.turbine import (
     mounted,
     platform_matrices,
 )
-from model.values import changed, differences, element, leaves
+from fowtio_model.values import changed, differences, element, leaves
 
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")

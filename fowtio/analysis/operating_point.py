@@ -19,17 +19,17 @@ from fowtio.analysis.wind import turbulent_wind
 from fowtio.cache import content_key, forget, memory_cached
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log
-from model.conventions import PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.dofs import reindex
-from model.dynamics.excitation import Excitation
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.settings import Settings
-from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
-from model.environment.sea import SeaState
-from model.environment.wind import WindState
-from model.hydro.coefficients import EXCITATION_OFF, headings_cover
-from model.loads.channels import (
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import WindState
+from fowtio_model.hydro.coefficients import EXCITATION_OFF, headings_cover
+from fowtio_model.loads.channels import (
     MOTION_CHANNELS,
     ROTOR_CHANNELS,
     LinearOutputs,
@@ -37,11 +37,11 @@ from model.loads.channels import (
     linear_outputs,
     motion_from_channels,
 )
-from model.loads.members import MemberLoads
-from model.loads.rotating import RotatingLoads, rotating_loads
-from model.loads.sections import with_extras
-from model.reuse import cached_property
-from model.system.assemble import (
+from fowtio_model.loads.members import MemberLoads
+from fowtio_model.loads.rotating import RotatingLoads, rotating_loads
+from fowtio_model.loads.sections import with_extras
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.assemble import (
     MeanPosition,
     Modes,
     System,
@@ -49,16 +49,16 @@ from model.system.assemble import (
     in_mean_position,
     natural_modes,
 )
-from model.system.closed_loop import RotorSimulation
-from model.system.designs import equilibria
-from model.system.matrices import SystemMatrices, system_matrices
-from model.system.response import Response
-from model.turbine.aero.performance import rotor_derivatives
-from model.turbine.control.closed_loop import RotorInWind
-from model.turbine.control.response import ROTOR_SIGNALS
-from model.turbine.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels
-from model.turbine.structure.matrices import nacelle_motion
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+from fowtio_model.system.closed_loop import RotorSimulation
+from fowtio_model.system.designs import equilibria
+from fowtio_model.system.matrices import SystemMatrices, system_matrices
+from fowtio_model.system.response import Response
+from fowtio_model.turbine.aero.performance import rotor_derivatives
+from fowtio_model.turbine.control.closed_loop import RotorInWind
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.turbine.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels
+from fowtio_model.turbine.structure.matrices import nacelle_motion
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 CACHED_POINTS = 3  # between analyses; one with flexible blades in turbulence holds about 80 MB
 _FLOATER = (

@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.analysis.input_names import INPUTS
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
-from model.values import element
+from fowtio_model.values import element
 
 _MOST_NUMBERS = 200  # of an array that is written out
 _LONGEST = 4000  # characters of a list that is written out

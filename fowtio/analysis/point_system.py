@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from model.dynamics.force import ConstantMatrices, widen
-from model.system.assemble import System
-from model.system.closed_loop import RotorSimulation
-from model.system.undamped import finite_duration_damping
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.system.assemble import System
+from fowtio_model.system.closed_loop import RotorSimulation
+from fowtio_model.system.undamped import finite_duration_damping
 
 
 def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | None) -> System:
@@ -28,6 +28,6 @@ def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | Non
 
 
 def added_damping(model: Model, point: OperatingPoint) -> ConstantMatrices | None:
-    """Return the damping of moored motions that have none; see `model.system.undamped`."""
+    """Return the damping of moored motions that have none; see `fowtio_model.system.undamped`."""
     drag = model.options.drag_model != "none"
     return finite_duration_damping(point.system, point.mean, lambda: point.modes, drag=drag)

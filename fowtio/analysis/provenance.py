@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Protocol
 
 from fowtio.analysis.load_case import LoadCase
-from model.dynamics.settings import Settings
+from fowtio_model.dynamics.settings import Settings
 
 
 class StudyHeader(Protocol):

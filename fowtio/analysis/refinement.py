@@ -22,8 +22,8 @@ from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.solved import SolvedBatch
 from fowtio.errors import ModelError
-from model.frequencies import Peak
-from model.system.response import Response
+from fowtio_model.frequencies import Peak
+from fowtio_model.system.response import Response
 
 Solver = Callable[[Batch], SolvedBatch]
 

@@ -8,8 +8,8 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from model.turbine.control.controller import RotorController
-from model.turbine.structure.resonance import TOWER_SHARE, FrequencyMargin, frequency_margin
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.structure.resonance import TOWER_SHARE, FrequencyMargin, frequency_margin
 
 _ON_SOFT_HULL = 0.02  # the least participation of the tower in a mode of the hull that sways it
 

@@ -13,20 +13,25 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from model.describe import brief_repr
-from model.dynamics.modes import Modes
-from model.dynamics.settings import Settings
-from model.frequencies import Peak, integration_weights
-from model.hydro.qtf import QTF
-from model.loads.channels import ROTOR_CHANNELS, ChannelResponse, channel_response, spectra_by_cause
-from model.loads.line_tension import CableLoads, cable_loads, tension_along
-from model.loads.statistics import ChannelSpectra, Statistics, channel_spectra, stack
-from model.mooring.system import MooringState, mooring_state
-from model.names import suggestion
-from model.reuse import cached_property
-from model.system.assemble import to_platform
-from model.system.closed_loop import RotorSimulation
-from model.system.response import Response
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.modes import Modes
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.frequencies import Peak, integration_weights
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.loads.channels import (
+    ROTOR_CHANNELS,
+    ChannelResponse,
+    channel_response,
+    spectra_by_cause,
+)
+from fowtio_model.loads.line_tension import CableLoads, cable_loads, tension_along
+from fowtio_model.loads.statistics import ChannelSpectra, Statistics, channel_spectra, stack
+from fowtio_model.mooring.system import MooringState, mooring_state
+from fowtio_model.names import suggestion
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.assemble import to_platform
+from fowtio_model.system.closed_loop import RotorSimulation
+from fowtio_model.system.response import Response
 
 
 class Nonlinearity(NamedTuple):

@@ -25,29 +25,29 @@ from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from model import fourier
-from model.catalogue import STEEL_EXPONENT
-from model.dynamics.excitation import calm, wave_headings
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState, directional_spectrum, moments
-from model.hydro.coefficients import most_parallel_heading
-from model.hydro.drag.linearisation import linear_drag_model
-from model.loads.channels import channel_response, response_spectra
-from model.loads.rotating import RotatingLoads
-from model.loads.statistics import ESTIMATES, statistics
-from model.mooring.channels import is_tension
-from model.reuse import read_only
-from model.system.closed_loop import (
+from fowtio_model import fourier
+from fowtio_model.catalogue import STEEL_EXPONENT
+from fowtio_model.dynamics.excitation import calm, wave_headings
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState, directional_spectrum, moments
+from fowtio_model.hydro.coefficients import most_parallel_heading
+from fowtio_model.hydro.drag.linearisation import linear_drag_model
+from fowtio_model.loads.channels import channel_response, response_spectra
+from fowtio_model.loads.rotating import RotatingLoads
+from fowtio_model.loads.statistics import ESTIMATES, statistics
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.reuse import read_only
+from fowtio_model.system.closed_loop import (
     RotorSimulation,
     replicates,
     simulated_part,
     solve_closed_loop,
     summarise,
 )
-from model.system.response import Response, solve
-from model.turbine.control.closed_loop import Sample, tangent_errors
-from model.turbine.control.records import STEP, STEPS
-from model.turbine.control.response import NACELLE_VELOCITY, RotorResponse
+from fowtio_model.system.response import Response, solve
+from fowtio_model.turbine.control.closed_loop import Sample, tangent_errors
+from fowtio_model.turbine.control.records import STEP, STEPS
+from fowtio_model.turbine.control.response import NACELLE_VELOCITY, RotorResponse
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
 # prints the error that follows.

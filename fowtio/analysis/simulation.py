@@ -22,11 +22,11 @@ from fowtio.capacity import require_capacity
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.scratch import large_array
-from model import fourier
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.dynamics.force import Force
-from model.dynamics.harmonic_balance import (
+from fowtio_model import fourier
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.force import Force
+from fowtio_model.dynamics.harmonic_balance import (
     PULL_DURATION,
     InitialPosition,
     InitialState,
@@ -34,11 +34,11 @@ from model.dynamics.harmonic_balance import (
     PeriodicResponse,
     solve_periodic,
 )
-from model.dynamics.periodic_record import FORCE_STEP, PeriodicRecord
-from model.environment.wind_field import WindField
-from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
-from model.hydro.forces import EulerYawSpring, SecondOrderInRecord, SecondOrderWaves
-from model.loads.channels import (
+from fowtio_model.dynamics.periodic_record import FORCE_STEP, PeriodicRecord
+from fowtio_model.environment.wind_field import WindField
+from fowtio_model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
+from fowtio_model.hydro.forces import EulerYawSpring, SecondOrderInRecord, SecondOrderWaves
+from fowtio_model.loads.channels import (
     MOTION_CHANNELS,
     LinearOutputs,
     about_mean,
@@ -46,20 +46,20 @@ from model.loads.channels import (
     channel_transfer,
     join_outputs,
 )
-from model.loads.point_channels import finite_motion
-from model.loads.tower_forces import tower_forces
-from model.mooring.line_force import DynamicMooring
-from model.mooring.yaw_moment import SecondOrderYaw
-from model.system.response import system_forces, water_forces
-from model.turbine.control.forces import RotorFeedback, TurbulentWind
-from model.turbine.control.in_record import (
+from fowtio_model.loads.point_channels import finite_motion
+from fowtio_model.loads.tower_forces import tower_forces
+from fowtio_model.mooring.line_force import DynamicMooring
+from fowtio_model.mooring.yaw_moment import SecondOrderYaw
+from fowtio_model.system.response import system_forces, water_forces
+from fowtio_model.turbine.control.forces import RotorFeedback, TurbulentWind
+from fowtio_model.turbine.control.in_record import (
     WIND_CORRECTION,
     WIND_STEP,
     RecordedWind,
     SimulatedController,
     WindOfInputs,
 )
-from model.turbine.structure.channels import turning_channels
+from fowtio_model.turbine.structure.channels import turning_channels
 
 SHORTEST_PERIOD = 200.0  # s at full scale; shorter records do not resolve the wave spectrum
 _TRANSITION = 100.0  # s at full scale, from the end of given waves to their beginning

@@ -10,13 +10,13 @@ from fowtio.analysis.batches import Batch
 from fowtio.analysis.frequencies import response_peaks
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from model.dynamics.settings import Settings
-from model.frequencies import Peak, integration_weights
-from model.loads.resultants import with_projections
-from model.loads.statistics import ChannelSpectra, Statistics, channel_spectra, statistics
-from model.reuse import cached_property
-from model.system.closed_loop import RotorSimulation
-from model.system.response import Response
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.frequencies import Peak, integration_weights
+from fowtio_model.loads.resultants import with_projections
+from fowtio_model.loads.statistics import ChannelSpectra, Statistics, channel_spectra, statistics
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.closed_loop import RotorSimulation
+from fowtio_model.system.response import Response
 
 
 @dataclass(frozen=True, eq=False)

@@ -8,15 +8,15 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.alerts import Alert
-from model.describe import brief_repr
-from model.dynamics.force import ConstantMatrices
-from model.turbine.aero.performance import RotorPerformance, performance_in_turbulence
-from model.turbine.control.closed_loop import RotorInWind
-from model.turbine.control.response import RotorResponse
-from model.turbine.control.simulation import ControlledRotor
-from model.turbine.structure.elastic_base import BaseModes
-from model.turbine.structure.interface import LinearTurbine
-from model.turbine.structure.turbine import TurbineMatrices
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.turbine.aero.performance import RotorPerformance, performance_in_turbulence
+from fowtio_model.turbine.control.closed_loop import RotorInWind
+from fowtio_model.turbine.control.response import RotorResponse
+from fowtio_model.turbine.control.simulation import ControlledRotor
+from fowtio_model.turbine.structure.elastic_base import BaseModes
+from fowtio_model.turbine.structure.interface import LinearTurbine
+from fowtio_model.turbine.structure.turbine import TurbineMatrices
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

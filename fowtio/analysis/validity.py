@@ -7,12 +7,12 @@ from collections.abc import Iterator
 import numpy as np
 
 from fowtio.alerts import ERROR, Alert
-from model.dynamics.rigid_body import RigidBody
-from model.hydro.checks import minimum_eigenvalue
-from model.hydro.coefficients import SAME_WATER, HydroCoefficients, infinite_added_mass
-from model.hydro.drag.elements import DragMembers
-from model.mooring.system import MooringSystem
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hydro.checks import minimum_eigenvalue
+from fowtio_model.hydro.coefficients import SAME_WATER, HydroCoefficients, infinite_added_mass
+from fowtio_model.hydro.drag.elements import DragMembers
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 REMEDIES = {
     "mass": "Correct the masses in ElastoDyn's files.",

@@ -19,10 +19,10 @@ from fowtio.analysis.refinement import solve_accurately
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind
 from fowtio.errors import ModelError
-from model.dynamics.settings import Settings
-from model.loads.channels import stack_outputs
-from model.loads.statistics import statistics
-from model.system.designs import solve_designs
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.channels import stack_outputs
+from fowtio_model.loads.statistics import statistics
+from fowtio_model.system.designs import solve_designs
 
 
 def analyse_variant(

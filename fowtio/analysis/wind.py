@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from fowtio.analysis.load_case import EXTREME, LoadCase, Operation
 from fowtio.analysis.model import Model, ModelOptions
-from model.dynamics.settings import Settings
-from model.environment.wind import WindState, turbulence_sigma
-from model.environment.wind_grid import POINTS, WindGrid
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.wind import WindState, turbulence_sigma
+from fowtio_model.environment.wind_grid import POINTS, WindGrid
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 
 def turbulent_wind(

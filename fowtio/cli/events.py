@@ -82,7 +82,7 @@ def _oscillation(text: str) -> Oscillation:
     """Return the sinusoid of a text with motion, amplitude, period and any phase [deg]."""
     from fowtio.events import Oscillation
     from fowtio.formats.text import is_number, number
-    from model.conventions import PLATFORM_DOFS, dof_unit
+    from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
 
     dof, _, values = text.lower().replace(" ", "").partition("=")
     parts = values.split("@")
@@ -115,7 +115,7 @@ def _line_and_time(text: str) -> tuple[int, float]:
 def _offset(text: str) -> tuple[str, float]:
     """Return the degree of freedom and the offset [m, rad] of a text such as "pitch=4"."""
     from fowtio.formats.text import is_number, number
-    from model.conventions import PLATFORM_DOFS, dof_unit
+    from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
 
     dof, _, value = text.lower().replace(" ", "").partition("=")
     if dof not in PLATFORM_DOFS or not is_number(value):

@@ -7,7 +7,7 @@ from typing import Any
 
 import typer
 
-from model.names import suggestion
+from fowtio_model.names import suggestion
 
 _WORDS = ("body", "draught", "frequency")
 _POSITIVE = ("length", "density", "gravity", "depth")

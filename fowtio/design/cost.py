@@ -7,12 +7,12 @@ from pathlib import Path
 
 from fowtio.design.cost_entries import CostFile, read_cost
 from fowtio.errors import CaseError, Problem
-from model.describe import brief_repr
-from model.mooring.system import MooringState, MooringSystem
-from model.sizing.anchors import Anchor, drag_anchor, suction_pile
-from model.sizing.cost import CostItem, cost_items, total_cost
-from model.sizing.hull import Hull
-from model.sizing.lines import spread_mooring, state_under_thrust
+from fowtio_model.describe import brief_repr
+from fowtio_model.mooring.system import MooringState, MooringSystem
+from fowtio_model.sizing.anchors import Anchor, drag_anchor, suction_pile
+from fowtio_model.sizing.cost import CostItem, cost_items, total_cost
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.lines import spread_mooring, state_under_thrust
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

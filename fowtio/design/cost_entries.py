@@ -18,12 +18,12 @@ from fowtio.study.schemas.schema import (
     entry,
     read_by_schema,
 )
-from model.sizing.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
-from model.sizing.cost import PlateLayout, Prices
-from model.sizing.energy import Finance
-from model.sizing.families import semisubmersible
-from model.sizing.hull import STEEL_DENSITY, Hull
-from model.sizing.lines import LineType, Water
+from fowtio_model.sizing.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
+from fowtio_model.sizing.cost import PlateLayout, Prices
+from fowtio_model.sizing.energy import Finance
+from fowtio_model.sizing.families import semisubmersible
+from fowtio_model.sizing.hull import STEEL_DENSITY, Hull
+from fowtio_model.sizing.lines import LineType, Water
 
 _PLAIN, _KG = number(above=0), number("EUR/kg", above=0)
 _EUR = number("EUR", minimum=0)

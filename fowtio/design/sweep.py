@@ -40,11 +40,11 @@ from fowtio.progress import Progress, entry_point, log, silenced
 from fowtio.report.quantities import compared_channels
 from fowtio.report.terminal import progress_line
 from fowtio.results.study_results import analyse
-from model.conventions import HOURS_PER_YEAR
-from model.dynamics.settings import Settings
-from model.loads.channels import ROTOR_CHANNELS
-from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics, stack
-from model.turbine.structure.tube import TowerTube
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics, stack
+from fowtio_model.turbine.structure.tube import TowerTube
 
 FLOATER = ("platform", "hydro", "drag", "quadratic_damping", "additional", "mooring", "forces")
 """The parts of a model whose variants can reuse the turbine of the reference design."""

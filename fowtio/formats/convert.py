@@ -28,8 +28,8 @@ from fowtio.formats.series.netcdf import write_series_netcdf
 from fowtio.formats.series.read import SERIES_FORMATS, read_timeseries
 from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import series_problems
-from model.hydro.coefficients import HydroCoefficients
-from model.mooring.network import MooringSystem
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.mooring.network import MooringSystem
 
 _WATER = {"density": (1025.0, "kg/m3"), "gravity": (9.80665, "m/s2"), "depth": (np.inf, "m")}
 _Written = tuple[list[Path], list[str]]

@@ -10,7 +10,7 @@ from typing import Any
 from fowtio.errors import FormatError
 from fowtio.formats.file_log import note_opened
 from fowtio.formats.text import decoded, split_lines
-from model.reuse import shared_results
+from fowtio_model.reuse import shared_results
 
 _NOT_ASCII = bytes(range(128, 256))
 

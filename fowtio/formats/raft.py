@@ -17,7 +17,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines, span
 from fowtio.formats.text import number_table, read_lines
-from model.describe import brief_repr
+from fowtio_model.describe import brief_repr
 
 WAVE = "Wave1Elev"
 _CHANNELS = {  # OpenFAST's name, SI unit, factor to it

@@ -16,7 +16,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.file_log import note_named, note_parsed
-from model.reuse import shared_results
+from fowtio_model.reuse import shared_results
 
 # No quantity of an input file is larger in SI units; products of a few remain finite.
 LARGEST = 1e100

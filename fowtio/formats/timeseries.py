@@ -17,8 +17,8 @@ import scipy
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.lazy import pd
-from model.catalogue import channel_index
-from model.describe import brief_repr
+from fowtio_model.catalogue import channel_index
+from fowtio_model.describe import brief_repr
 
 _UNEVEN, _FEWEST_UNEVEN = 0.02, 10  # of the mean time step, and the number of such steps
 _ROUNDED_STEPS = 12  # two in each decade of the times

@@ -21,8 +21,8 @@ from fowtio.errors import FormatError
 from fowtio.formats.bounded import parse_json
 from fowtio.formats.format import Format, head_text
 from fowtio.formats.text import read_lines
-from model.conventions import PLATFORM_DOFS
-from model.turbine.linearisation.table import TurbineTable
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.linearisation.table import TurbineTable
 
 _KEYS = (
     "wind_speed",

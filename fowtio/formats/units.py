@@ -6,8 +6,8 @@ import re
 from collections.abc import Callable, Mapping
 from math import radians, tau
 
-from model.catalogue import Location, definition
-from model.reuse import shared_results
+from fowtio_model.catalogue import Location, definition
+from fowtio_model.reuse import shared_results
 
 KNOT = 1852 / 3600  # m/s
 UnitOf = Callable[[str], str | None]

@@ -10,7 +10,7 @@ from fowtio.analysis.model import Model
 from fowtio.lifetime.load_cases import dominant_sea
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.lifetime.site import Site
-from model.environment.current import Current
+from fowtio_model.environment.current import Current
 
 
 def design_current(model: Model, site: Site | None, settings: MooringSettings) -> float | None:

@@ -30,15 +30,15 @@ from fowtio.lifetime.load_cases import (
     in_direction,
 )
 from fowtio.lifetime.site import Site
-from model.conventions import HOURS_PER_YEAR
-from model.environment.current import Current
-from model.environment.metocean.bins import binned_states, expected_sea
-from model.environment.metocean.contours import highest_sea
-from model.environment.metocean.joint_distribution import marginal_mean
-from model.environment.sea import SeaState, shortest_period
-from model.environment.wind import REFERENCE_SPEED, gust_magnitude, turbulence_sigma
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.control.tuning import GenericTuning
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.metocean.bins import binned_states, expected_sea
+from fowtio_model.environment.metocean.contours import highest_sea
+from fowtio_model.environment.metocean.joint_distribution import marginal_mean
+from fowtio_model.environment.sea import SeaState, shortest_period
+from fowtio_model.environment.wind import REFERENCE_SPEED, gust_magnitude, turbulence_sigma
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.control.tuning import GenericTuning
 
 STANDARD = {
     "1.1": "Power production, extrapolated extremes",

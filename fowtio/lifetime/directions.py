@@ -22,14 +22,14 @@ from fowtio.lifetime.load_cases import for_extremes, produces_power, signed_angl
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.site import Site
 from fowtio.study.building.source import source_of
-from model.catalogue import Location, located_at
-from model.environment.current import Current
-from model.hydro.coefficients import headings_cover
-from model.hydro.strip.shape import MemberShape
-from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.mooring.channels import is_tension
-from model.mooring.connections import power_cables
-from model.sizing.lines import main_heading
+from fowtio_model.catalogue import Location, located_at
+from fowtio_model.environment.current import Current
+from fowtio_model.hydro.coefficients import headings_cover
+from fowtio_model.hydro.strip.shape import MemberShape
+from fowtio_model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.mooring.connections import power_cables
+from fowtio_model.sizing.lines import main_heading
 
 _SAME_BUNDLE = np.radians(15.0)  # lines that are closer together act as one
 _SIDE_STEP = np.radians(15.0)

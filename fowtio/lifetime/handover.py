@@ -27,11 +27,17 @@ from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
-from model.environment.metocean.selection import calibrated_weights, representatives
-from model.environment.sea import SeaState, equivalent_sea
-from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.mooring.channels import upper_tensions
-from model.values import differences
+from fowtio_model.environment.metocean.selection import calibrated_weights, representatives
+from fowtio_model.environment.sea import SeaState, equivalent_sea
+from fowtio_model.loads.resultants import (
+    BASE_MOMENT,
+    COMPONENTS,
+    HEEL,
+    NACELLE_ACCELERATION,
+    OFFSET,
+)
+from fowtio_model.mooring.channels import upper_tensions
+from fowtio_model.values import differences
 
 FILE = "handover.fowt"
 MAX_CASES, MAX_EXTREMES = 30, 10

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from fowtio.analysis.model import Model
-from model.sizing.hull import Hull
+from fowtio_model.sizing.hull import Hull
 
 
 def designed_hull(model: Model) -> Hull | None:

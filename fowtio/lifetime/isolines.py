@@ -9,9 +9,14 @@ import numpy as np
 
 from fowtio.errors import ModelError
 from fowtio.lifetime.site import Site
-from model.describe import internal, quantity
-from model.environment.metocean.contours import crest, isoline, level_range, reliability_index
-from model.environment.metocean.joint_distribution import JointDistribution
+from fowtio_model.describe import internal, quantity
+from fowtio_model.environment.metocean.contours import (
+    crest,
+    isoline,
+    level_range,
+    reliability_index,
+)
+from fowtio_model.environment.metocean.joint_distribution import JointDistribution
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -13,8 +13,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.events import NOT_FEATHERED
 from fowtio.lifetime.site import Site
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
 
 NORMAL, ABNORMAL = 1.35, 1.1  # partial safety factors on loads, IEC 61400-1, table 3
 EXTRAPOLATED = "1.1"

@@ -15,13 +15,13 @@ from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.line_loads import MooringLoads
 from fowtio.lifetime.streaming import Row, Work, solve_rows
 from fowtio.results.checks import input_alerts, table_alerts
-from model.conventions import HOURS_PER_YEAR
-from model.describe import brief_repr
-from model.dynamics.settings import Settings
-from model.loads.contemporaneous import Contemporaneous
-from model.loads.resultants import BASE_MOMENT, directional_dels
-from model.loads.statistics import Statistics, stack
-from model.reuse import cached_property
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.contemporaneous import Contemporaneous
+from fowtio_model.loads.resultants import BASE_MOMENT, directional_dels
+from fowtio_model.loads.statistics import Statistics, stack
+from fowtio_model.reuse import cached_property
 
 MAX_REASONS = 10  # in one message
 

@@ -8,13 +8,13 @@ import numpy as np
 import scipy
 
 from fowtio.analysis.results import LoadCaseResult
-from model.describe import brief_repr
-from model.dynamics.dofs import PLATFORM, reindex
-from model.frequencies import band_edges
-from model.hydro.coefficients import excitation_at, headings_cover
-from model.interpolation import interpolate
-from model.loads.channels import channel_output_matrix
-from model.loads.resultants import (
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.dofs import PLATFORM, reindex
+from fowtio_model.frequencies import band_edges
+from fowtio_model.hydro.coefficients import excitation_at, headings_cover
+from fowtio_model.interpolation import interpolate
+from fowtio_model.loads.channels import channel_output_matrix
+from fowtio_model.loads.resultants import (
     projection_matrix,
     projection_names,
     resultant_names,

@@ -9,20 +9,26 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from model.conventions import unit_vector
-from model.dynamics.dofs import reindex
-from model.loads.channels import join_outputs
-from model.loads.contemporaneous import (
+from fowtio_model.conventions import unit_vector
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.loads.channels import join_outputs
+from fowtio_model.loads.contemporaneous import (
     AZIMUTHS,
     Contemporaneous,
     channel_covariance,
     expected_contemporaneous,
 )
-from model.loads.resultants import BASE_MOMENT, BASE_SHEAR, COMPONENTS, TOP_MOMENT, section_moment
-from model.loads.statistics import statistics
-from model.mooring.system import tension_names
-from model.turbine.structure.channels import turning_channels
-from model.turbine.structure.kinematics import BLADE_CHANNELS
+from fowtio_model.loads.resultants import (
+    BASE_MOMENT,
+    BASE_SHEAR,
+    COMPONENTS,
+    TOP_MOMENT,
+    section_moment,
+)
+from fowtio_model.loads.statistics import statistics
+from fowtio_model.mooring.system import tension_names
+from fowtio_model.turbine.structure.channels import turning_channels
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 
 _LOADS = ("Fx", "Fy", "Fz", "Mx", "My", "Mz")
 _TOWER_BASE = (*(f"TwrBs{load}t" for load in _LOADS), BASE_SHEAR, BASE_MOMENT)

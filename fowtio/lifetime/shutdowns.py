@@ -20,16 +20,16 @@ from fowtio.lifetime.load_cases import SHUTDOWN_SEEDS, UNKNOWN_IN_SHUTDOWN
 from fowtio.lifetime.moorings.line_loads import MooringLoads
 from fowtio.progress import log
 from fowtio.simulation.engines import Channels, EventRunner, event_alerts
-from model.dynamics.dofs import reindex
-from model.dynamics.settings import Settings
-from model.loads.contemporaneous import (
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.contemporaneous import (
     MAXIMUM,
     Contemporaneous,
     at_extremes,
     sampled_contemporaneous,
 )
-from model.loads.resultants import COMPONENTS, OFFSET
-from model.loads.statistics import Statistics
+from fowtio_model.loads.resultants import COMPONENTS, OFFSET
+from fowtio_model.loads.statistics import Statistics
 
 _DURATION = 100.0  # s; it includes the first swing in surge
 _OUT_OF_RANGE = Alert(

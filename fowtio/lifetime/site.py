@@ -21,9 +21,9 @@ from fowtio.study.schemas.schema import (
     read_by_schema,
 )
 from fowtio.study.schemas.writing import text_by_schema
-from model.describe import brief_repr
-from model.environment.metocean.contours import wind_factor
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.describe import brief_repr
+from fowtio_model.environment.metocean.contours import wind_factor
+from fowtio_model.environment.metocean.joint_distribution import (
     FAMILIES,
     FORMS,
     WIND,

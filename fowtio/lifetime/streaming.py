@@ -36,10 +36,10 @@ from fowtio.lifetime.response_to_seas import Gains, gains
 from fowtio.lifetime.sections import contemporaneous_loads, of_any_blade
 from fowtio.parallel import run_tasks
 from fowtio.results.checks import loads_alerts, point_alerts
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.settings import Settings
-from model.loads.contemporaneous import Contemporaneous
-from model.loads.statistics import Statistics
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.contemporaneous import Contemporaneous
+from fowtio_model.loads.statistics import Statistics
 
 # The tasks do not depend on the number of workers, so any number can resume a run.
 MAX_CASES = 256  # of one operating point in a task; each task repeats the closed-loop simulation

@@ -33,7 +33,7 @@ from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.text import is_number, number, read_text
 from fowtio.openfast.forms import filled, form, row_text, with_rows, write_moved
-from model.mooring.system import LineDynamics, MooringSystem
+from fowtio_model.mooring.system import LineDynamics, MooringSystem
 
 _GRID_MARGIN = 10.0  # m around the members
 _COURANT = 0.15  # time step of MoorDyn over the travel time of an axial wave in one segment

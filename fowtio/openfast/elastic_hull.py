@@ -14,8 +14,8 @@ from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_zero_second_order
 from fowtio.formats.openfast.edit import moved, set_channels, set_matrix, set_values
 from fowtio.formats.openfast.input import read_input
-from model.catalogue import HYDRO_LOADS, TOTAL_LOAD
-from model.hull.joint_bodies import JointBody, joint_bodies
+from fowtio_model.catalogue import HYDRO_LOADS, TOTAL_LOAD
+from fowtio_model.hull.joint_bodies import JointBody, joint_bodies
 
 _SECOND_ORDER = ("MnDrift", "NewmanApp", "DiffQTF", "SumQTF")
 _SEPARATE = "3"  # NBodyMod: each body has its own files, with wave phases about the origin

@@ -45,7 +45,7 @@ from fowtio.openfast.line_failure import moordyn_with_failure
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import GRID_POINTS, WIND_STEP, turbsim_input
 from fowtio.openfast.waves import RunWaves
-from model.catalogue import (
+from fowtio_model.catalogue import (
     CHANNELS,
     FIRST_ORDER,
     HYDRO_LOADS,
@@ -54,10 +54,10 @@ from model.catalogue import (
     SECOND_ORDER,
     TOTAL_LOAD,
 )
-from model.environment.wind_grid import CLEARANCE
-from model.loads.channels import MOTION_CHANNELS
-from model.turbine.structure.channels import YAW_BEARING_FORCES
-from model.turbine.structure.kinematics import BLADE_CHANNELS
+from fowtio_model.environment.wind_grid import CLEARANCE
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.turbine.structure.channels import YAW_BEARING_FORCES
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 
 MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.log"
 MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum

@@ -13,8 +13,8 @@ from fowtio.formats.mooring.moordyn import read_moordyn
 from fowtio.formats.openfast.edit import moved
 from fowtio.formats.openfast.input import InputFile
 from fowtio.openfast.convert_floater import tension_outputs, without_outputs
-from model.mooring.connections import after_failure, end_points
-from model.mooring.network import MooringSystem
+from fowtio_model.mooring.connections import after_failure, end_points
+from fowtio_model.mooring.network import MooringSystem
 
 _MOORDYN = 3  # the value of CompMooring
 _EARLIEST = 1e-6  # s; MoorDyn ignores a failure at time zero

@@ -75,9 +75,9 @@ from fowtio.study.references import Reference
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.validation.replay.transfer import slowest_period
-from model.environment.wind_grid import CLEARANCE
-from model.turbine.control.fixed_speed import FixedSpeed
-from model.values import differences
+from fowtio_model.environment.wind_grid import CLEARANCE
+from fowtio_model.turbine.control.fixed_speed import FixedSpeed
+from fowtio_model.values import differences
 
 DURATION = 3600.0  # s
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs

@@ -11,10 +11,10 @@ from fowtio.formats.deck.deck import Deck
 from fowtio.formats.openfast.input import read_input
 from fowtio.results.simulation import step_for_peaks
 from fowtio.study.design_physics import FIRST_TOWER_MODES
-from model.conventions import PLATFORM_DOFS
-from model.turbine.aero.blade_element import rotor_loads
-from model.turbine.structure.blade import BLADE_MODES
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.aero.blade_element import rotor_loads
+from fowtio_model.turbine.structure.blade import BLADE_MODES
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 _FIRST_MODES = (*PLATFORM_DOFS, *FIRST_TOWER_MODES, "flap1", "edge1", "hull1")
 _HIGHER_MODE_SHARE = 1 / 3  # of its frequency; four samples in a period keep a mode from aliasing

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from fowtio.analysis.load_case import LoadCase
-from model.environment.wind_grid import CLEARANCE, WindGrid
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.environment.wind_grid import CLEARANCE, WindGrid
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 GRID_POINTS = 17
 """Along each side, by default. TurbSim's time grows with the sixth power of this number."""

@@ -13,9 +13,9 @@ from fowtio.errors import ModelError
 from fowtio.formats.deck.seastate import DeckSea
 from fowtio.openfast.angles import wrapped_degrees
 from fowtio.study.design_physics import FIRST_TOWER_MODES, major_strips
-from model.environment.airy import wavenumber
-from model.environment.sea import SeaState
-from model.reuse import cached_property
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.reuse import cached_property
 
 _WAVE_STEP = 0.25  # s; the longest that replaces the deck's WaveDT
 _FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s

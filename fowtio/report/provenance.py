@@ -16,7 +16,7 @@ from typing import Any, Self
 from fowtio import __version__
 from fowtio.formats.file_log import FileLog, LoggedFile, current_command
 from fowtio.report.table import Column, Table, columns
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 _LIBRARIES = ("numpy", "scipy", "numba")
 # Of a text: plain, and as Python and Jinja escape it for HTML

@@ -10,7 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.formats.units import converted_unit
-from model.catalogue import (
+from fowtio_model.catalogue import (
     BLADE_EXPONENT,
     HYDRO_LOADS,
     STEEL_EXPONENT,
@@ -18,9 +18,9 @@ from model.catalogue import (
     definition,
     located_at,
 )
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.settings import Settings
-from model.loads.channels import MOTION_CHANNELS
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.channels import MOTION_CHANNELS
 
 CHANNEL_DOFS = {MOTION_CHANNELS[dof][0]: dof for dof in (*PLATFORM_DOFS, "tower_fa1", "tower_ss1")}
 MOTIONS = tuple(CHANNEL_DOFS)

@@ -1,6 +1,6 @@
 """Results as JSON: any dataclass, with the units that its fields declare.
 
-Fields declare them by `model.describe.quantity`.
+Fields declare them by `fowtio_model.describe.quantity`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from typing import Any
 from fowtio import __version__
 from fowtio.alerts import INFO, by_cause
 from fowtio.report.document import Document
-from model.describe import reported
+from fowtio_model.describe import reported
 
 
 def to_json(document: Document) -> str:

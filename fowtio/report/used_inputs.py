@@ -15,7 +15,7 @@ from fowtio.formats.openfast.native import LIBRARY_SUFFIXES
 from fowtio.progress import log
 from fowtio.report.provenance import Provenance
 from fowtio.resources import case_folder
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 USED_INPUTS = "used_inputs"
 # A study is refused if a file that it names is missing, even if the command does not read that.

@@ -14,8 +14,8 @@ from fowtio.results.dataset import case_dataset
 from fowtio.results.labelled import Labelled, Plots, StatisticsTable, plots_of, statistics_frame
 from fowtio.results.omitted_physics import OmittedPhysics, measure_omitted_physics
 from fowtio.results.simulation import simulated_series
-from model.loads.statistics import Statistics
-from model.reuse import cached_property
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.reuse import cached_property
 
 
 class LabelledResult(LoadCaseResult, Labelled):

@@ -30,8 +30,8 @@ from fowtio.report.quantities import (
     tension_names,
     worth_drawing,
 )
-from model.catalogue import channel_index
-from model.describe import brief_repr
+from fowtio_model.catalogue import channel_index
+from fowtio_model.describe import brief_repr
 
 _MAIN = (*MOTIONS[:6], "NcIMUTAxs", "TwrBsMyt")  # the six of the platform, and two loads
 _MAX_PERIOD = 40.0  # s; longer periods hold no wave energy

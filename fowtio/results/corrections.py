@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterable, Mapping
 
 from fowtio.alerts import first_few
 from fowtio.analysis.results import LoadCaseResult
-from model.loads.resultants import COMPONENTS, OFFSET
-from model.mooring.channels import is_tension
+from fowtio_model.loads.resultants import COMPONENTS, OFFSET
+from fowtio_model.mooring.channels import is_tension
 
 
 def corrected_subject(channels: Collection[str]) -> str:

@@ -17,12 +17,12 @@ from fowtio.lazy import xr
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import analysis_provenance, origin
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.dynamics.excitation import WIND_INPUTS
-from model.hydro.coefficients import infinite_added_mass, tabulated
-from model.loads.statistics import Statistics, stack
-from model.mooring.system import force_offset_curve, line_profiles
-from model.system.matrices import SystemMatrices
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.dynamics.excitation import WIND_INPUTS
+from fowtio_model.hydro.coefficients import infinite_added_mass, tabulated
+from fowtio_model.loads.statistics import Statistics, stack
+from fowtio_model.mooring.system import force_offset_curve, line_profiles
+from fowtio_model.system.matrices import SystemMatrices
 
 CONVENTIONS = (
     "SI units and radians; frequency is in Hz, and heading in degrees. Complex amplitudes X in "

@@ -15,8 +15,8 @@ from fowtio.lazy import pd
 from fowtio.progress import Progress, entry_point
 from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.results.labelled import statistics_frame
-from model.describe import brief_repr
-from model.dynamics.settings import Settings
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import Settings
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

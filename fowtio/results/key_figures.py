@@ -10,8 +10,8 @@ import numpy as np
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import channel_label, dof_label
 from fowtio.results.tables import tower_moments
-from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
-from model.mooring.channels import upper_tensions
+from fowtio_model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
+from fowtio_model.mooring.channels import upper_tensions
 
 _NO_STIFFNESS = 1e-6  # rad/s
 _POWER = "Power, mean"

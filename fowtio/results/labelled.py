@@ -17,8 +17,8 @@ from fowtio.report.chart import COLOURS, Chart
 from fowtio.report.plot import chart_figure
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.tables import has_wind, main_headings
-from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
-from model.reuse import cached_property
+from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
+from fowtio_model.reuse import cached_property
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure

@@ -14,8 +14,8 @@ from fowtio.errors import FowtioError
 from fowtio.progress import log
 from fowtio.report.table import Table, table_of
 from fowtio.study.design_physics import with_mooring_physics
-from model.loads.resultants import OFFSET
-from model.mooring.channels import upper_tensions
+from fowtio_model.loads.resultants import OFFSET
+from fowtio_model.mooring.channels import upper_tensions
 
 OMITTED_PHYSICS = "omitted_physics"
 _HIGH_SEA = 5.0  # m of significant height at full scale; a lower sea rarely sizes the moorings

@@ -18,9 +18,9 @@ from fowtio.results.charts import Curves
 from fowtio.results.labelled import NO_TURBULENCE, Labelled, Plots, heading_styles
 from fowtio.results.omitted_physics import OmittedPhysics
 from fowtio.results.tables import strongest_headings
-from model.catalogue import channel_index
-from model.loads.statistics import ChannelStatistics
-from model.names import suggestion
+from fowtio_model.catalogue import channel_index
+from fowtio_model.loads.statistics import ChannelStatistics
+from fowtio_model.names import suggestion
 
 
 @dataclass(frozen=True, eq=False, repr=False)

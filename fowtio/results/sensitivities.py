@@ -15,7 +15,7 @@ from fowtio.errors import FowtioError, ModelError
 from fowtio.lazy import pd
 from fowtio.progress import log, prefixed
 from fowtio.results.key_figures import KeyFigure, mode_figures, response_figures
-from model.dynamics.settings import Settings
+from fowtio_model.dynamics.settings import Settings
 
 STEPS = (1.0, 0.1, 0.01)  # % of an input
 LARGEST_CHANGE = 10.0  # % of a figure; a step that causes more is too long for a slope

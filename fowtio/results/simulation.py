@@ -28,8 +28,8 @@ from fowtio.formats.units import openfast_unit
 from fowtio.progress import log
 from fowtio.report.document import Document
 from fowtio.results.checks import all_alerts
-from model.environment.wind_field import WindField
-from model.timeseries.sampling import std_scatter
+from fowtio_model.environment.wind_field import WindField
+from fowtio_model.timeseries.sampling import std_scatter
 
 DURATION = 3600.0  # s
 _SAMPLES_PER_PEAK = 12  # sampling then reduces the load ranges by (π / 12)² / 6 = 1.1 %

@@ -16,12 +16,12 @@ from fowtio.results.case_result import LabelledResult, field_values
 from fowtio.results.checks import loads_alerts
 from fowtio.results.omitted_physics import OmittedPhysics, measure_omitted_physics
 from fowtio.scratch import ArrayStore
-from model.dynamics.excitation import WIND_INPUTS
-from model.dynamics.force import LinearTerms
-from model.hydro.drag.forces import MorisonDrag
-from model.loads.channels import ChannelResponse
-from model.reuse import cached_property
-from model.system.response import Response
+from fowtio_model.dynamics.excitation import WIND_INPUTS
+from fowtio_model.dynamics.force import LinearTerms
+from fowtio_model.hydro.drag.forces import MorisonDrag
+from fowtio_model.loads.channels import ChannelResponse
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.response import Response
 
 # These properties need the equations, so they are evaluated before the equations are released.
 _DERIVED = ("cables", "line_tension_std", "member_stresses", "modes_with_drag")

@@ -47,7 +47,7 @@ from fowtio.scratch import ArrayStore
 from fowtio.study.building.model import build as read_model
 from fowtio.study.building.variants import variant_models
 from fowtio.study.study_file import Study, load
-from model.dynamics.settings import Settings
+from fowtio_model.dynamics.settings import Settings
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

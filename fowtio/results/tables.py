@@ -26,21 +26,21 @@ from fowtio.report.table import ROW, Column, Table, columns, damping_cell, table
 from fowtio.results.corrections import with_corrections
 from fowtio.study.building.source import source_of
 from fowtio.study.study_file import SETTINGS
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.modes import Modes
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState, default_gamma, moments
-from model.loads.channels import ROTOR_CHANNELS
-from model.loads.line_tension import CableLoads
-from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.mooring.channels import upper_tensions
-from model.mooring.system import uplift_angles
-from model.system.assemble import all_parts
-from model.turbine.control.response import ROTOR_SIGNALS
-from model.turbine.structure.blade import BLADE_MODES
-from model.turbine.structure.kinematics import ROTOR_DOFS
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.modes import Modes
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState, default_gamma, moments
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.loads.line_tension import CableLoads
+from fowtio_model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from fowtio_model.mooring.channels import upper_tensions
+from fowtio_model.mooring.system import uplift_angles
+from fowtio_model.system.assemble import all_parts
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.turbine.structure.blade import BLADE_MODES
+from fowtio_model.turbine.structure.kinematics import ROTOR_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 _SEAS = {
     "jonswap": "JONSWAP",

@@ -39,14 +39,14 @@ from fowtio.report.table import ROW, Table, columns
 from fowtio.results.checks.inputs import entry_alerts
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
-from model.conventions import STANDARD_GRAVITY, move_matrix
-from model.describe import brief_repr
-from model.dynamics.rigid_body import RigidBody
-from model.hydro.coefficients import infinite_added_mass
-from model.mooring.system import mooring_state
-from model.turbine.structure.matrices import rotor_nacelle
-from model.turbine.structure.tower import TOWER_MODES, polynomial
-from model.turbine.structure.tower_fe import (
+from fowtio_model.conventions import STANDARD_GRAVITY, move_matrix
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hydro.coefficients import infinite_added_mass
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.structure.matrices import rotor_nacelle
+from fowtio_model.turbine.structure.tower import TOWER_MODES, polynomial
+from fowtio_model.turbine.structure.tower_fe import (
     PolynomialFit,
     TowerShapes,
     bending_modes,
@@ -54,7 +54,7 @@ from model.turbine.structure.tower_fe import (
     fit_polynomials,
     with_modes,
 )
-from model.turbine.structure.turbine import TurbineStructure, platform_matrices
+from fowtio_model.turbine.structure.turbine import TurbineStructure, platform_matrices
 
 _PARTS = ("always", "platform", "structure", "rigid rotor")  # of the input coverage
 _LABELS = {

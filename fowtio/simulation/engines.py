@@ -53,9 +53,9 @@ from fowtio.progress import log
 from fowtio.results.checks import all_alerts
 from fowtio.results.simulation import HUB_WIND, analysed_case, in_openfast_units
 from fowtio.simulation.moving_base import motion_response
-from model.dynamics.harmonic_balance import PULL_DURATION
-from model.environment.sea import SeaState
-from model.environment.wind import GUST_DURATION
+from fowtio_model.dynamics.harmonic_balance import PULL_DURATION
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import GUST_DURATION
 
 _RECOVERY = 400.0  # s after the duration, in which a periodic response to a gust dies away
 _TRIAL_HEIGHT, _TRIAL_PERIOD = 6.0, 14.0  # m, s; this sea moves lines about as fast as a release

@@ -10,10 +10,10 @@ import numpy as np
 from fowtio.events import LineFailure
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
-from model.catalogue import channel_index
-from model.mooring.connections import after_failure
-from model.mooring.network import MooringSystem
-from model.mooring.system import tension_names
+from fowtio_model.catalogue import channel_index
+from fowtio_model.mooring.connections import after_failure
+from fowtio_model.mooring.network import MooringSystem
+from fowtio_model.mooring.system import tension_names
 
 _MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmYaw")
 _END = 0.02  # of the time after the failure; it holds a wave

@@ -18,7 +18,7 @@ from fowtio.export.fmu.names import STATUS, output_name
 from fowtio.export.fmu.simulation.base_motion import MOTION_STEP, run_in_motion
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.series.channels import WIND
-from model.state_space.moving_base import turbine_outputs
+from fowtio_model.state_space.moving_base import turbine_outputs
 
 _SAME_WIND = 0.02  # of the wind speed; such a difference changes the thrust by up to 4 %
 _STEADY_WIND = 0.01  # σ of the wind speed over its mean

@@ -27,9 +27,9 @@ from fowtio.report.quantities import panel_label
 from fowtio.report.table import ROW, Table, columns
 from fowtio.results.simulation import HUB_WIND
 from fowtio.simulation.line_failure import failure_peaks
-from model.loads.channels import MOTION_CHANNELS
-from model.mooring.network import MooringSystem
-from model.timeseries.decay import Decay, free_decay
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.mooring.network import MooringSystem
+from fowtio_model.timeseries.decay import Decay, free_decay
 
 _FEWEST_PERIODS = 4  # fewer hardly separate linear from quadratic damping
 _SAME_PERIOD = 0.01  # relative

@@ -14,8 +14,8 @@ from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.inflowwind import HubWind
 from fowtio.formats.openfast.wind_files import require_rotor_inside
 from fowtio.study.operability import why_no_operation
-from model.environment.sea import SeaState
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 _SLOW_IDLING = 85.0  # deg of blade pitch; at 80°, the NREL 5 MW rotor has a tip-speed ratio of 0.24
 

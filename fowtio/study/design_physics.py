@@ -20,10 +20,10 @@ from fowtio.study.building.model import QUASI_STATIC_NOTE, with_line_dynamics
 from fowtio.study.building.source import Source, source_of
 from fowtio.study.hull_file import read_study_hull
 from fowtio.study.turbine.blade_data import with_tower_drag
-from model.conventions import PLATFORM_DOFS
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.morison import InertiaElements, with_diffraction
-from model.hydro.strip.inertia import drift_members
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.morison import InertiaElements, with_diffraction
+from fowtio_model.hydro.strip.inertia import drift_members
 
 ADDED = "design_physics"  # the code of the note
 FIRST_TOWER_MODES = ("tower_fa1", "tower_ss1")

@@ -16,15 +16,19 @@ from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.building.parts import MOORINGS, mooring_format
 from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.structure import ROUNDING
-from model.conventions import PLATFORM_DOFS, move_matrix, skew
-from model.dynamics.dofs import platform_rotation
-from model.dynamics.rigid_body import RigidBody
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
-from model.hydro.evidence import buoyancy_force
-from model.mooring.system import mooring_state
-from model.turbine.linearisation.equivalent import YAW_INERTIA_RTOL, TurbineGeometry, by_symmetry
-from model.turbine.linearisation.load_inputs import SAME_POINT
-from model.turbine.linearisation.turbine import mechanical_dofs
+from fowtio_model.conventions import PLATFORM_DOFS, move_matrix, skew
+from fowtio_model.dynamics.dofs import platform_rotation
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from fowtio_model.hydro.evidence import buoyancy_force
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.linearisation.equivalent import (
+    YAW_INERTIA_RTOL,
+    TurbineGeometry,
+    by_symmetry,
+)
+from fowtio_model.turbine.linearisation.load_inputs import SAME_POINT
+from fowtio_model.turbine.linearisation.turbine import mechanical_dofs
 
 OF_MASS_MATRIX = "the mass matrix"
 _ABYSS = 2e4  # m; an anchor that a file puts on the seabed of its deck then lies below all others

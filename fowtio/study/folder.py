@@ -31,8 +31,8 @@ from fowtio.formats.openfast.output import primary_file
 from fowtio.formats.registry import recognise
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.text import is_number, number, read_lines
-from model.hydro.strip.drag import drag_members
-from model.values import fingerprint
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.values import fingerprint
 
 LINEARISED_STUDY, DECK_INPUTS = "linearised.fowt", "deck_inputs"  # which `linearise` writes
 _IN_PRIMARY = {  # by input of a study: the switch and the file of that module in a primary file

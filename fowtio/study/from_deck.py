@@ -35,8 +35,8 @@ from fowtio.study.operability import why_no_operation
 from fowtio.study.rating import RPM, deck_rating
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry
-from model.environment.sea import SeaState
-from model.turbine.aero.performance import operating_schedule, rotor_performance
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.turbine.aero.performance import operating_schedule, rotor_performance
 
 _USUAL_POWER = 0.45  # coefficient of a rotor at rated wind
 _USUAL_RATED_WIND = 11.0  # m/s

@@ -75,10 +75,10 @@ from fowtio.study.parts import Parts
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study, load
 from fowtio.study.turbine.lin_files import LinFiles
-from model.dynamics.rigid_body import joined
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.evidence import depth_of_run
-from model.reuse import cached_property
+from fowtio_model.dynamics.rigid_body import joined
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.evidence import depth_of_run
+from fowtio_model.reuse import cached_property
 
 # The names of the mooring modules in the headers of OpenFAST's outputs, the most complete first
 _MOORING_MODULES = {MOORDYN: b"MoorDyn", MAP: b"MAP++", FEAMOORING: b"FEAM", FAST7_PLATFORM: b"(v7"}

@@ -9,8 +9,8 @@ from typing import Protocol
 from numpy.typing import NDArray
 
 from fowtio.analysis.model import BallastedHull
-from model.hull.elastic import ElasticHull
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.hull.elastic import ElasticHull
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 # The core imports nothing from the design tool, and loads it only for a study with a hull file.
 _READER = "fowtio.design.hull.in_study:HullUnderTurbine"

@@ -9,7 +9,7 @@ from typing import Any
 from fowtio.errors import ModelError
 from fowtio.study.schemas.kinds import TEXT, WORDS, choice, number
 from fowtio.study.schemas.schema import TableSchema, entries, entry
-from model.loads.line_components import COMPONENTS
+from fowtio_model.loads.line_components import COMPONENTS
 
 MAX_LINE_DIAMETER = 1.0  # m; a larger value is in mm or cm and would give a false pass
 MAX_BREAKING_LOAD = 2e5  # kN; a larger value is in N

@@ -35,8 +35,8 @@ from fowtio.study.turbine.linearised.masses import Candidates
 from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import ROUNDING
-from model.conventions import PLATFORM_DOFS
-from model.mooring.system import MooringSystem, mooring_forces
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.mooring.system import MooringSystem, mooring_forces
 
 _SURGE, _HEAVE = 0, 2
 _DEPTHS = np.geomspace(10.0, 4000.0, 64)  # m, among which the depth of the files is sought

@@ -34,8 +34,8 @@ from fowtio.study.schemas.kinds import TEXT
 from fowtio.study.schemas.kinds import number as number_kind
 from fowtio.study.schemas.schema import REQUIRED, Schema, Value
 from fowtio.study.schemas.table_file import NamedColumns, named_columns
-from model.conventions import HOURS_PER_YEAR
-from model.environment.sea import peak_period_of
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.environment.sea import peak_period_of
 
 LEAP_YEAR_HOURS = 8784
 MIN_COVERAGE = 0.8  # of a year; 4 to 25 m/s is 80 % of a Rayleigh wind with a mean of 7.5 m/s

@@ -19,9 +19,9 @@ from fowtio.formats.tables.table import table_of
 from fowtio.formats.text import read_lines
 from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
 from fowtio.study.schemas.schema import Contents, TableSchema, Value
-from model.environment.current import Current
-from model.environment.sea import KINDS, SeaState, regular_wave
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.sea import KINDS, SeaState, regular_wave
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
 FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation

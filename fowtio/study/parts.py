@@ -15,10 +15,10 @@ from fowtio.formats.text import find_paths
 from fowtio.study.rating import deck_rating
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, entry, label
-from model.conventions import PLATFORM_DOFS
-from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
-from model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule
-from model.turbine.structure.tube import STEEL_MODULUS, TOWER_DENSITY, TowerTube
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
+from fowtio_model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule
+from fowtio_model.turbine.structure.tube import STEEL_MODULUS, TOWER_DENSITY, TowerTube
 
 
 def vector(size: int, unit: str) -> Kind:

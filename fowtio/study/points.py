@@ -8,8 +8,8 @@ from pathlib import Path
 from fowtio.errors import Problem
 from fowtio.study.schemas.kinds import TEXT, choice, number
 from fowtio.study.schemas.schema import Contents, TableSchema, Value
-from model.system.points import PARTS, Point, name_clashes
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.system.points import PARTS, Point, name_clashes
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 POINTS = TableSchema(
     "NPoints",

@@ -14,7 +14,7 @@ from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, Reco
 from fowtio.study.load_cases import FROM_REFERENCE
 from fowtio.study.schemas.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, TableSchema, Value, defaults_of, entries, entry
-from model.timeseries.measurement import wave_spectrum
+from fowtio_model.timeseries.measurement import wave_spectrum
 
 VALIDATION, CALIBRATION = "validation", "calibration"
 _USE, _USE_HELP = choice((VALIDATION, CALIBRATION)), "calibration: the model was fitted to it"

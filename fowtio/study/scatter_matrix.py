@@ -16,7 +16,7 @@ from fowtio.formats.tables.table import CellTable
 from fowtio.formats.text import is_number, number
 from fowtio.formats.units import is_unit, unit_factor
 from fowtio.study.schemas.table_file import NamedColumns
-from model.conventions import HOURS_PER_YEAR
+from fowtio_model.conventions import HOURS_PER_YEAR
 
 WindClass = tuple[float, float, float]
 """Wind speed [m/s] of a class, and the probabilities of less wind than its two ends."""

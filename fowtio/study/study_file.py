@@ -79,18 +79,18 @@ from fowtio.study.schemas.schema import (
     read_by_schema,
 )
 from fowtio.study.variants import VARIANTS, InputChange, read_variants
-from model.conventions import PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
-from model.hydro.coefficients import LOW_FREQUENCY
-from model.hydro.drag.linearisation import DRAG_MODELS
-from model.loads.sections import ExtraOutputs
-from model.loads.sn_curves import DETAILS, ENVIRONMENTS
-from model.names import nearest
-from model.reuse import cached_property
-from model.turbine.linearisation.table import TurbineTable
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
+from fowtio_model.hydro.coefficients import LOW_FREQUENCY
+from fowtio_model.hydro.drag.linearisation import DRAG_MODELS
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.loads.sn_curves import DETAILS, ENVIRONMENTS
+from fowtio_model.names import nearest
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation.table import TurbineTable
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
 MAX_OVERSPEED, MAX_CURRENT = 3.0, 10.0  # larger numbers are in rpm, per cent or cm/s

@@ -104,14 +104,20 @@ from fowtio.validation.uncertainty import (
     sampling_figures,
 )
 from fowtio.validation.wave_grid import with_wave_grid_check
-from model.loads.fatigue import wohler_exponents
-from model.loads.rainflow import rainflow_del
-from model.system.assemble import Modes
-from model.timeseries.errors import WHOLE_BAND, amplitude_error, log_error, peak, seen_by_record
-from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
-from model.timeseries.reconstruct import correlation
-from model.timeseries.sampling import ratio, sample_width
-from model.timeseries.transient import settled_mean
+from fowtio_model.loads.fatigue import wohler_exponents
+from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.system.assemble import Modes
+from fowtio_model.timeseries.errors import (
+    WHOLE_BAND,
+    amplitude_error,
+    log_error,
+    peak,
+    seen_by_record,
+)
+from fowtio_model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
+from fowtio_model.timeseries.reconstruct import correlation
+from fowtio_model.timeseries.sampling import ratio, sample_width
+from fowtio_model.timeseries.transient import settled_mean
 
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods

@@ -21,12 +21,12 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import FIELD
 from fowtio.validation.replay.responses import Replay
 from fowtio.validation.replay.transfer import TransferModel
-from model.catalogue import Location, located_at
-from model.describe import quantity as measured_in
-from model.frequencies import in_band
-from model.timeseries.errors import chance_errors, phase_error, relative_rms
-from model.timeseries.estimation import Estimate, estimate
-from model.timeseries.sampling import ratio, sample_width
+from fowtio_model.catalogue import Location, located_at
+from fowtio_model.describe import quantity as measured_in
+from fowtio_model.frequencies import in_band
+from fowtio_model.timeseries.errors import chance_errors, phase_error, relative_rms
+from fowtio_model.timeseries.estimation import Estimate, estimate
+from fowtio_model.timeseries.sampling import ratio, sample_width
 
 MAGNITUDE, PHASE = "rao", "phase"
 WHOLE, SLOW, TOWER = "all frequencies", "slow motions", "periods of the tower"

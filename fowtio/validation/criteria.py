@@ -11,11 +11,11 @@ from numpy.typing import ArrayLike
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.report.quantities import SECONDARY, main_component
-from model.catalogue import Location, definition
-from model.describe import internal, reported
-from model.reuse import cached_property
-from model.timeseries.errors import relative_mean_error
-from model.timeseries.sampling import SamplingError
+from fowtio_model.catalogue import Location, definition
+from fowtio_model.describe import internal, reported
+from fowtio_model.reuse import cached_property
+from fowtio_model.timeseries.errors import relative_mean_error
+from fowtio_model.timeseries.sampling import SamplingError
 
 NOT_EVALUATED = "not evaluated"
 RAO = "rao"

@@ -21,11 +21,11 @@ from fowtio.study.deck_case import turning_rotor
 from fowtio.study.references import DecayReference
 from fowtio.validation.criteria import DECAY, Check
 from fowtio.validation.results import Case, as_flag, verdict_of
-from model.describe import internal, quantity, reported
-from model.loads.channels import MOTION_CHANNELS
-from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
-from model.timeseries.sampling import SamplingError
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.describe import internal, quantity, reported
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
+from fowtio_model.timeseries.sampling import SamplingError
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 AMPLITUDES = 6  # at which the model is evaluated
 DOF_OF = {channel: dof for dof, (channel, _) in MOTION_CHANNELS.items()}

@@ -27,9 +27,9 @@ from fowtio.validation.criteria import (
 )
 from fowtio.validation.reference.sample_statistics import SampleStatistics
 from fowtio.validation.results import SPECTRA, WAVES, ChannelComparison, ChannelErrors
-from model.loads.channels import ROTOR_CHANNELS
-from model.loads.statistics import Statistics
-from model.timeseries.sampling import SamplingError
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.timeseries.sampling import SamplingError
 
 MAIN_CHANNELS = (
     *("PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsFxt", "TwrBsMyt", "TTDspFA", "RootMyb1"),

@@ -20,8 +20,8 @@ from fowtio.validation.results import (
     SpectralValidation,
     Validation,
 )
-from model.catalogue import Location, definition
-from model.loads.channels import MOTION_CHANNELS
+from fowtio_model.catalogue import Location, definition
+from fowtio_model.loads.channels import MOTION_CHANNELS
 
 _SHARE = 2 / 3  # of a difference that its band contains
 _RARE_EVENTS = 20.0  # excess kurtosis of a channel that moves for less than an eighth of the time

@@ -48,8 +48,8 @@ from fowtio.validation.results import (
     TableValidation,
     Validation,
 )
-from model.frequencies import in_band
-from model.timeseries.decay import amplitude_history
+from fowtio_model.frequencies import in_band
+from fowtio_model.timeseries.decay import amplitude_history
 
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 TOWER = ("TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")

@@ -26,7 +26,7 @@ from fowtio.validation.evaluation import channel_errors
 from fowtio.validation.reference.records import LIMIT, Records
 from fowtio.validation.reference.sample_statistics import pooled_statistics, sample_statistics
 from fowtio.validation.results import ChannelComparison, Validation
-from model.catalogue import (
+from fowtio_model.catalogue import (
     FIRST_ORDER,
     HYDRO_LOADS,
     HYDROSTATICS,
@@ -35,10 +35,10 @@ from model.catalogue import (
     SECOND_ORDER,
     WAVE_EXCITATION,
 )
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.excitation import calm
-from model.loads.channels import MOTION_CHANNELS, channel_output_matrix, motion_from_channels
-from model.timeseries.sampling import ratio
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.excitation import calm
+from fowtio_model.loads.channels import MOTION_CHANNELS, channel_output_matrix, motion_from_channels
+from fowtio_model.timeseries.sampling import ratio
 
 _ROTATIONS = PLATFORM_DOFS[3:]
 _MARGIN = 10.0  # s at full scale at the end of a record, which a filter cannot evaluate

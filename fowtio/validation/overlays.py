@@ -33,7 +33,7 @@ from fowtio.validation.results import (
     Validation,
 )
 from fowtio.validation.study import StudyValidation
-from model.frequencies import in_band
+from fowtio_model.frequencies import in_band
 
 MODEL = "fowtio"
 OVER_WIND, IN_REGULAR_WAVES = "validation_over_wind_speed", "validation_regular_waves"

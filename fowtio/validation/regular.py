@@ -12,8 +12,8 @@ import scipy
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.bands import MAGNITUDE, PHASE, BandError
 from fowtio.validation.reference.records import Records
-from model.interpolation import interpolate
-from model.timeseries.recognition import harmonic_amplitudes, sinusoid
+from fowtio_model.interpolation import interpolate
+from fowtio_model.timeseries.recognition import harmonic_amplitudes, sinusoid
 
 _SLOW = 0.05  # Hz, above the natural frequencies of surge and pitch, and below 1P
 _HARMONICS = 5  # of the wave frequency, which belong to the steady response

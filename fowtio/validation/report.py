@@ -59,7 +59,7 @@ from fowtio.validation.statements import (
     verdict_remarks,
 )
 from fowtio.validation.study import StudyValidation, explained
-from model.environment.current import current_velocity
+from fowtio_model.environment.current import current_velocity
 
 MEANING = {
     "verdict": "pass, fail or inconclusive: the worst of the groups in all validation cases",

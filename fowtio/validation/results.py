@@ -19,8 +19,8 @@ from fowtio.validation.bands import BandError
 from fowtio.validation.criteria import GROUPS, NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check, worst
 from fowtio.validation.reference.missing_parts import Lack
 from fowtio.validation.replay.responses import Replay
-from model.describe import brief_repr, internal, quantity, reported
-from model.timeseries.estimation import Estimate
+from fowtio_model.describe import brief_repr, internal, quantity, reported
+from fowtio_model.timeseries.estimation import Estimate
 
 WAVES, SPECTRA, STATISTICS, MEAN, TABLE = "waves", "spectra", "statistics", "mean", "table"
 REGULAR = "regular"

@@ -43,8 +43,8 @@ from fowtio.validation.reference.wind_field import on_grid_of_records
 from fowtio.validation.replay.responses import ReplayError
 from fowtio.validation.results import Case, NotCompared, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
-from model.describe import brief_repr
-from model.reuse import cached_property
+from fowtio_model.describe import brief_repr
+from fowtio_model.reuse import cached_property
 
 MOST_SEARCHED = 4  # failing load cases; further ones usually repeat their causes
 _TURBULENT_EFFORT = 10.0  # time of a simulated replay over that of a linear one

@@ -28,7 +28,7 @@ from fowtio.validation.results import (
     Validation,
     verdict_of,
 )
-from model.catalogue import OF_MOTION
+from fowtio_model.catalogue import OF_MOTION
 
 _COUNTED = "The lead-in of the replay is omitted."
 

@@ -21,9 +21,9 @@ from fowtio.validation.evaluation import negligible_quantities, with_checks
 from fowtio.validation.reference.records import LIMIT, comparable_channels
 from fowtio.validation.replay.transfer import solve_again
 from fowtio.validation.results import NAN, TABLE, ChannelComparison, ChannelErrors, TableValidation
-from model.loads.fatigue import stress_moments
-from model.loads.statistics import moment_statistics
-from model.timeseries.errors import relative_rms
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.statistics import moment_statistics
+from fowtio_model.timeseries.errors import relative_rms
 
 COVERED = 0.9  # of the predicted variance; a table that covers less is reported
 

@@ -24,14 +24,14 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import FIELD
 from fowtio.validation.replay.responses import Replay
 from fowtio.validation.replay.transfer import uniform_spectra
-from model.catalogue import Location, located_at
-from model.dynamics.dofs import reindex
-from model.loads.channels import ROTOR_CHANNELS
-from model.loads.fatigue import wohler_exponents
-from model.loads.rainflow import rainflow_del
-from model.loads.statistics import ESTIMATES, Statistics
-from model.timeseries.errors import deviation_interval, seen_by_record
-from model.timeseries.sampling import NORMAL_WIDTH, half_width, log_standard_error, ratio
+from fowtio_model.catalogue import Location, located_at
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.loads.fatigue import wohler_exponents
+from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.loads.statistics import ESTIMATES, Statistics
+from fowtio_model.timeseries.errors import deviation_interval, seen_by_record
+from fowtio_model.timeseries.sampling import NORMAL_WIDTH, half_width, log_standard_error, ratio
 
 BLOCKS = 8  # of each record; more would be shorter than the slow motions in ten minutes
 # Even the replay of the model's own record misses about this share of the wind's variance. It

@@ -21,9 +21,9 @@ from fowtio.study.design_physics import major_strips
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel
 from fowtio.validation.results import SpectralValidation
-from model.environment.airy import wavenumber
-from model.loads.fatigue import single_moment_del, wohler_exponents
-from model.timeseries.estimation import Estimate
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.loads.fatigue import single_moment_del, wohler_exponents
+from fowtio_model.timeseries.estimation import Estimate
 
 _NOTICEABLE = 0.05  # change of a DEL; half of the default tolerance
 _SHORT_WAVE = 40.0  # m at full scale; four cells of the usual grids

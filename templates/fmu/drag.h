@@ -1,4 +1,4 @@
-/* Quadratic drag of the hull, less the damping that the modes contain. model/state_space/hull_drag.py explains the equations. */
+/* Quadratic drag of the hull, less the damping that the modes contain. model/fowtio_model/state_space/hull_drag.py explains the equations. */
 #ifndef FOWTIO_DRAG_H
 #define FOWTIO_DRAG_H
 
@@ -20,7 +20,7 @@ typedef struct {
 
 typedef struct {
     int elements;
-    int flow_row; /* the first of the rows of model/state_space/wave_flow.py, or -1 */
+    int flow_row; /* the first of the rows of model/fowtio_model/state_space/wave_flow.py, or -1 */
     const int *column;
     const double *position, *direction, *motion, *force, *current, *one_sided, *squares, *damping, *mean, *intensity; /* see HullDrag */
     double height;

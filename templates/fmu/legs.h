@@ -1,4 +1,4 @@
-/* Moorings whose lines can fail, as the sum of their legs; see model/state_space/leg_tables.py and model/mooring/one_mode.py. */
+/* Moorings whose lines can fail, as the sum of their legs; see model/fowtio_model/state_space/leg_tables.py and model/fowtio_model/mooring/one_mode.py. */
 #ifndef FOWTIO_LEGS_H
 #define FOWTIO_LEGS_H
 
@@ -136,7 +136,7 @@ static void fw_turn_about_z(double cosine, double sine, double *vector)
     vector[0] = cosine * x - sine * y, vector[1] = sine * x + cosine * y;
 }
 
-/* A vector of the platform in fixed axes, by Rodrigues' formula; see attitude in model/conventions.py. */
+/* A vector of the platform in fixed axes, by Rodrigues' formula; see attitude in model/fowtio_model/conventions.py. */
 static void fw_in_fixed_axes(const double *angle, const double *vector, double *out)
 {
     const double tilt[3] = {angle[0], angle[1], 0.0}, size = fmax(hypot(angle[0], angle[1]), 1e-6);

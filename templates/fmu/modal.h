@@ -1,6 +1,6 @@
 /* The linear system of one operating point in modal form: z' = L z + B (u - start), y = mean + C z + D (u - start).
 
-   A step is exact for columns u that are linear in time. See ModalForm in model/state_space/state_space.py. */
+   A step is exact for columns u that are linear in time. See ModalForm in model/fowtio_model/state_space/state_space.py. */
 #ifndef FOWTIO_MODAL_H
 #define FOWTIO_MODAL_H
 

@@ -34,14 +34,14 @@ typedef struct {
     const double *input_start, *start, *low, *high, *constant;
 } fw_variables;
 
-/* See DriftForm in model/state_space/wave_drift.py. */
+/* See DriftForm in model/fowtio_model/state_space/wave_drift.py. */
 typedef struct {
     int signals, first_row;
     const int *column;
     const double *form; /* (6, signals, signals) */
 } fw_drift;
 
-/* See lever_outputs in model/state_space/ports.py. */
+/* See lever_outputs in model/fowtio_model/state_space/ports.py. */
 typedef struct {
     int forces;              /* three for each point */
     const int *input, *row;  /* (forces): each force, and the change of its arm along the same axis */
@@ -58,7 +58,7 @@ typedef struct {
     double wave_height, memory, cut_out, wind_margin, overspeed, rotor_radius;
 } fw_range;
 
-/* See LineDrag in model/state_space/line_drag.py. */
+/* See LineDrag in model/fowtio_model/state_space/line_drag.py. */
 typedef struct {
     int count;
     const int *row;                           /* (4, count): tensions, their fast parts, the quadratures of these, and the surpluses */

@@ -1,4 +1,4 @@
-/* The static loads of the moorings over the position of the platform; see MooringTable in model/state_space/mooring_table.py. */
+/* The static loads of the moorings over the position of the platform; see MooringTable in model/fowtio_model/state_space/mooring_table.py. */
 #ifndef FOWTIO_MOORING_H
 #define FOWTIO_MOORING_H
 

@@ -31,7 +31,7 @@ typedef struct {
 
 enum { BLADE_EDGE, BLADE_FLAP, BLADE_PITCH, BLADE_ROWS };
 
-/* See RigidBlade in model/turbine/control/stopping.py. */
+/* See RigidBlade in model/fowtio_model/turbine/control/stopping.py. */
 typedef struct {
     const int *row; /* outputs BLADE_...; -1 for one that is missing */
     fw_table moment;
@@ -117,7 +117,7 @@ static double fw_induction(const fw_rotor *r, double speed, double wind, double 
 }
 
 /* The wind speed that gives the same loads in an equilibrium wake, and the rates of the two states of Oye's dynamic inflow.
-   This is the continuous form of _advance_wake in model/turbine/control/time_step.py. */
+   This is the continuous form of _advance_wake in model/fowtio_model/turbine/control/time_step.py. */
 static double fw_equivalent_wind(const fw_rotor *r, double speed, double wind, double pitch, const double *wake, double *rate)
 {
     const double induction = fw_induction(r, speed, wind, pitch), induced = induction * wind;

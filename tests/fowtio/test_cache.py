@@ -13,8 +13,8 @@ from fowtio import cache
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.forces import Force
-from model.loads.periodic import Harmonics
-from model.values import fingerprint
+from fowtio_model.loads.periodic import Harmonics
+from fowtio_model.values import fingerprint
 
 pytestmark = pytest.mark.extended
 

@@ -13,7 +13,7 @@ from fowtio.cache import CACHE_VARIABLE
 pytestmark = pytest.mark.extended
 
 SOURCE = """
-from model.compiled import compiled
+from fowtio_model.compiled import compiled
 
 @compiled
 def double(x):

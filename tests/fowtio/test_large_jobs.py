@@ -14,9 +14,9 @@ from fowtio import capacity, scratch
 from fowtio.errors import OutputError
 from fowtio.formats.results import read_results
 from fowtio.results.simulation import simulated_series
-from model.environment.wind import WindState
-from model.environment.wind_field import random_field
-from model.environment.wind_grid import WindGrid
+from fowtio_model.environment.wind import WindState
+from fowtio_model.environment.wind_field import random_field
+from fowtio_model.environment.wind_grid import WindGrid
 from tests.fowtio.cli.test_write_paths import file_size_limit
 
 

@@ -9,7 +9,7 @@ from matplotlib.figure import Figure
 
 import fowtio
 from fowtio.results.study_results import StudyResults
-from model.frequencies import integration_weights
+from fowtio_model.frequencies import integration_weights
 
 SEA = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
 CASE = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=SEA, hours=8766.0)

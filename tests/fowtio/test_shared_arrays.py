@@ -11,7 +11,7 @@ import pytest
 
 import fowtio
 from fowtio.resources import case_folder
-from model.reuse import cached_property, read_only
+from fowtio_model.reuse import cached_property, read_only
 
 SETTINGS = fowtio.Settings(frequency_count=100, realisations=16, wind_grid=5, del_method="dirlik")
 MAX_PROPERTIES = 3  # in one path, because a property can return a new object without end
@@ -86,7 +86,7 @@ def test_two_analyses_share_no_writable_array(study, case):
 def test_a_property_is_protected_only_with_its_owner():
     @dataclass
     class Grid:
-        __module__ = "model.frequencies"
+        __module__ = "fowtio_model.frequencies"
 
         @cached_property
         def omega(self) -> np.ndarray:

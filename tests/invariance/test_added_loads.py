@@ -11,15 +11,15 @@ import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.forces import ConstantMatrices, Force, LinearisedForce, LinearTerms, PointForce
 from fowtio.formats.deck.turbine.servodyn import read_structural_control
-from model.dynamics.force import NonlinearForce
-from model.dynamics.rigid_body import RigidBody, joined
-from model.mooring.network import loaded_fairleads, subsystem
-from model.mooring.system import mooring_state
-from model.turbine.aero.nacelle import NacelleDrag
-from model.turbine.control.fixed_speed import FixedSpeed
-from model.turbine.structure.dampers import Damper, damper_contributions
-from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
-from model.turbine.structure.matrices import tower_motion
+from fowtio_model.dynamics.force import NonlinearForce
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.mooring.network import loaded_fairleads, subsystem
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.aero.nacelle import NacelleDrag
+from fowtio_model.turbine.control.fixed_speed import FixedSpeed
+from fowtio_model.turbine.structure.dampers import Damper, damper_contributions
+from fowtio_model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
+from fowtio_model.turbine.structure.matrices import tower_motion
 from tests.support import ROOT
 from tests.support.openfast_samples import set_value
 from validation.tools.third_party import SHARED

@@ -10,8 +10,8 @@ from fowtio.errors import CaseError
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
-from model.conventions import move_matrix
-from model.mooring.system import mooring_state
+from fowtio_model.conventions import move_matrix
+from fowtio_model.mooring.system import mooring_state
 from tests.support import ROOT
 from tests.support.hydro_cases import move_coefficients
 from tests.support.hydro_writers import ah1_text, lis_text, orcaflex_text, write_nemoh

@@ -10,11 +10,14 @@ import pytest
 
 import fowtio
 from fowtio.formats.openfast.input import read_input
-from model.conventions import lever_stiffness
-from model.dynamics.rigid_body import RigidBody
-from model.mooring.network import usual_dynamics
-from model.turbine.structure.contributions import hydrostatic_contribution, platform_contribution
-from model.turbine.structure.tower import TOWER_MODES, tower_modes
+from fowtio_model.conventions import lever_stiffness
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.mooring.network import usual_dynamics
+from fowtio_model.turbine.structure.contributions import (
+    hydrostatic_contribution,
+    platform_contribution,
+)
+from fowtio_model.turbine.structure.tower import TOWER_MODES, tower_modes
 from tests.support.openfast_samples import set_value
 
 STORM = fowtio.LoadCase(

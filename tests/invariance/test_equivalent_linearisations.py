@@ -10,7 +10,7 @@ import pytest
 
 import fowtio
 from fowtio.resources import case_folder
-from model.turbine.linearisation.separation import Separation
+from fowtio_model.turbine.linearisation.separation import Separation
 from tests.support.locked_linearisations import (
     FLOATERS,
     LOCKED,

@@ -25,7 +25,9 @@ BREEZE = {"WindSpeed": 1.0, "Turbine": "parked"}  # without wind, WindDir does n
 @pytest.fixture(autouse=True)
 def own_angles(monkeypatch):
     """Report the angles of `attitude`, because Euler's yaw angle depends on the choice of x."""
-    monkeypatch.setattr("model.loads.channels.euler_angles", lambda angles: (angles, np.eye(3)))
+    monkeypatch.setattr(
+        "fowtio_model.loads.channels.euler_angles", lambda angles: (angles, np.eye(3))
+    )
 
 
 def rotated_weather(case, degrees):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from model.catalogue import Location, definition
+from fowtio_model.catalogue import Location, definition
 
 
 @pytest.mark.parametrize(

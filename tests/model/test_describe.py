@@ -6,7 +6,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from model.describe import brief_repr
+from fowtio_model.describe import brief_repr
 
 
 @dataclass(frozen=True, eq=False)

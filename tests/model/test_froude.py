@@ -2,7 +2,7 @@
 
 import pytest
 
-from model.froude import frequency_factor, froude_scale
+from fowtio_model.froude import frequency_factor, froude_scale
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.interpolation import interpolate
+from fowtio_model.interpolation import interpolate
 
 
 @pytest.mark.parametrize("axis", [0, 1, -1])

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.frequencies import distinct, frequency_grid, narrow_peaks, resonance_peak
+from fowtio_model.frequencies import distinct, frequency_grid, narrow_peaks, resonance_peak
 
 
 def test_the_peak_of_an_oscillator_between_the_points_of_a_grid():

@@ -8,12 +8,12 @@ import numpy as np
 import pytest
 
 from fowtio.progress import entry_point, log
-from model import trace
-from model.dynamics.equilibrium import equilibrium
-from model.dynamics.force import ConstantMatrices, Force, LinearTerms, NonlinearForce
-from model.dynamics.harmonic_balance import solve_periodic
-from model.dynamics.periodic_record import PeriodicRecord
-from model.hydro.drag.forces import MorisonDrag
+from fowtio_model import trace
+from fowtio_model.dynamics.equilibrium import equilibrium
+from fowtio_model.dynamics.force import ConstantMatrices, Force, LinearTerms, NonlinearForce
+from fowtio_model.dynamics.harmonic_balance import solve_periodic
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.hydro.drag.forces import MorisonDrag
 
 DOFS = ("heave",)
 SPRING = ConstantMatrices("spring", DOFS, stiffness=[[2.0]], force=[4.0])

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from scipy.linalg import block_diag
 
-from model.triangular import TriangularForm
+from fowtio_model.triangular import TriangularForm
 
 
 @pytest.mark.parametrize("sizes", [(3,), (40,), (5, 20, 30)])

@@ -93,7 +93,7 @@ def test_no_text_or_list_is_multiplied_by_a_condition(installed):
 
 def test_only_the_packages_of_the_turbine_know_its_kind():
     knowing = [name(path) for path in SOURCES if ".aeroelastic" in path.read_text()]
-    inside = ("model/turbine/", "fowtio/analysis/turbine/")
+    inside = ("model/fowtio_model/turbine/", "fowtio/analysis/turbine/")
     assert [file for file in knowing if not file.startswith(inside)] == []
 
 

@@ -23,7 +23,7 @@ import fowtio.forces
 from fowtio.cli import app
 from fowtio.export.fmu.simulation.discon import installed_rosco
 from fowtio.formats.openfast.output import read_output
-from model.environment.metocean.joint_distribution import sample
+from fowtio_model.environment.metocean.joint_distribution import sample
 from tests.support import ROOT
 from tests.support.browser import CHROMIUM
 from tests.support.series_samples import hawc2

@@ -17,8 +17,8 @@ from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.input import read_input
 from fowtio.openfast.version5 import is_version_5, write_version_5
-from model.conventions import PLATFORM_DOFS
-from model.mooring.network import usual_dynamics
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.mooring.network import usual_dynamics
 from tests.support import ROOT
 from tests.support.benches import bench_of
 from tests.support.folders import change, flat_copy, with_load_cases

@@ -25,7 +25,7 @@ def files_below(paths) -> set[Path]:
 
 def test_the_wheel_has_both_packages_and_no_other(wheel):
     assert not files_below(ROOT / name for name in ("fowtio", "model", "templates")) - set(wheel)
-    assert {path.parts[0] for path in wheel.values()} == {"fowtio", "model"}
+    assert {path.parts[0] for path in wheel.values()} == {"fowtio", "fowtio_model"}
 
 
 def files_of_example(name: str) -> set[Path]:
@@ -64,11 +64,12 @@ def test_a_folder_of_data_named_model_does_no_harm(tmp_path):
 
 
 @pytest.mark.parametrize("file", [Path("model.py"), Path("model/__init__.py")], ids=str)
-def test_a_users_module_named_model_is_named_in_the_error(file, tmp_path):
+def test_a_users_module_named_model_works_beside_fowtio(file, tmp_path):
     (tmp_path / file).parent.mkdir(exist_ok=True)
-    (tmp_path / file).touch()
-    done = run_script(tmp_path, "import fowtio")
-    assert f"ImportError: {tmp_path / file.parts[0]} collides" in done.stderr
+    (tmp_path / file).write_text("HEIGHT = 3.0", encoding="utf-8")
+    sea = "fowtio.SeaState(significant_height=model.HEIGHT, peak_period=9.0)"
+    done = run_script(tmp_path, f"import fowtio, model; print({sea}.significant_height)")
+    assert done.stdout == "3.0\n", done.stderr
 
 
 def test_the_import_leaves_the_allocator_alone(tmp_path):

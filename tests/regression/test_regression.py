@@ -13,7 +13,7 @@ import pandas as pd
 import pytest
 
 import fowtio
-from model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
 
 FOLDER = Path(__file__).resolve().parent
 VALIDATION = FOLDER.parents[1] / "validation"

@@ -3,11 +3,11 @@
 import numpy as np
 
 import fowtio
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.rigid_body import RigidBody
-from model.turbine.structure.tower import Tower
-from model.turbine.structure.turbine import Rotor
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.turbine.structure.tower import Tower
+from fowtio_model.turbine.structure.turbine import Rotor
 
 
 def bare_hull(hydro, mass, centre, inertia, reference_point) -> fowtio.Model:

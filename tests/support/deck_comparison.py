@@ -4,9 +4,9 @@ import re
 
 import numpy as np
 
-from model.conventions import rigid_mass
-from model.hydro.strip.drag import drag_members
-from model.values import differences
+from fowtio_model.conventions import rigid_mass
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.values import differences
 
 
 def same_deck(old, new):

@@ -2,8 +2,8 @@
 
 import numpy as np
 
-from model.mooring.dynamic import in_bands
-from model.mooring.system import LineDynamics, MooringSystem
+from fowtio_model.mooring.dynamic import in_bands
+from fowtio_model.mooring.system import LineDynamics, MooringSystem
 
 CHAIN = {"mass": 113.35, "diameter": 0.0766, "stiffness": 7.536e8}  # of the OC4 semisubmersible
 

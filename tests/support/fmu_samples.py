@@ -17,21 +17,21 @@ from fowtio.export.fmu.tables import (
     TurbulenceTable,
     ValidRange,
 )
-from model.environment.sea import SeaState
-from model.state_space.equations import WINDS
-from model.state_space.hull_drag import HullDrag
-from model.state_space.line_drag import LineDrag
-from model.state_space.mooring_table import COORDINATES, MooringTable
-from model.state_space.ports import (
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.state_space.equations import WINDS
+from fowtio_model.state_space.hull_drag import HullDrag
+from fowtio_model.state_space.line_drag import LineDrag
+from fowtio_model.state_space.mooring_table import COORDINATES, MooringTable
+from fowtio_model.state_space.ports import (
     DEVIATIONS,
     DRAG_VELOCITIES,
     SENSED_BLEND,
     SENSED_ROWS,
     WAVE_FORCES,
 )
-from model.state_space.state_space import StateSpace
-from model.state_space.wave_drift import DriftForm
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.state_space.state_space import StateSpace
+from fowtio_model.state_space.wave_drift import DriftForm
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 OMEGA, ZETA, MASS = 0.8, 0.05, 250.0
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from numpy.typing import ArrayLike
 
-from model.conventions import move_force, move_matrix, weight_stiffness
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.slow_drift import waves_on_grid, with_drift_of
+from fowtio_model.conventions import move_force, move_matrix, weight_stiffness
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.slow_drift import waves_on_grid, with_drift_of
 
 
 def move_coefficients(hydro: HydroCoefficients, offset: ArrayLike) -> HydroCoefficients:

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.wamit import write_wamit
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.coefficients import HydroCoefficients
 from tests.support.hydro_samples import put
 from tests.support.hydro_writers import ah1_text, lis_text, orcaflex_text, write_nemoh
 

@@ -5,9 +5,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError
-from model.conventions import skew
-from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.conventions import skew
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.coefficients import HydroCoefficients
 
 
 def synthetic(

@@ -9,9 +9,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.hydro.wamit import write_wamit
-from model.conventions import weight_stiffness
-from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.conventions import weight_stiffness
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.coefficients import HydroCoefficients
 from tests.support.hydro_cases import move_coefficients
 
 LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")

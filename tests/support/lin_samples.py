@@ -5,10 +5,10 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.study.turbine.lin_files import has_euler_angles
-from model.conventions import rotation
-from model.dynamics.dofs import platform_rotation
-from model.turbine.linearisation.load_inputs import LoadInputs
-from model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
+from fowtio_model.conventions import rotation
+from fowtio_model.dynamics.dofs import platform_rotation
+from fowtio_model.turbine.linearisation.load_inputs import LoadInputs
+from fowtio_model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
 
 ROTATION_STEP = np.radians(2.0)  # ElastoDyn's perturbation
 

@@ -2,7 +2,7 @@
 
 import numpy as np
 
-from model.mooring.catenary import LineState, solve_lines
+from fowtio_model.mooring.catenary import LineState, solve_lines
 
 
 def catenary(

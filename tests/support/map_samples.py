@@ -3,7 +3,7 @@
 import numpy as np
 
 from fowtio.formats.mooring.map import map_mooring, read_map
-from model.mooring.system import MooringSystem
+from fowtio_model.mooring.system import MooringSystem
 
 WATER = {"depth": 200.0, "gravity": 9.80665, "density": 1025.0}
 SAMPLE = """\

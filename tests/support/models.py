@@ -5,7 +5,7 @@ from functools import cache
 from pathlib import Path
 
 import fowtio
-from model.reuse import read_only
+from fowtio_model.reuse import read_only
 from tests.support import ROOT
 
 

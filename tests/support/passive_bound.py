@@ -4,8 +4,8 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.optimize import linprog
 
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.radiation import retardation_transform
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.radiation import retardation_transform
 
 
 def error_bound(hydro: HydroCoefficients, dof: int, top: float = np.inf) -> float:

@@ -4,12 +4,12 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model import fourier
-from model.dynamics.dofs import PLATFORM
-from model.dynamics.force import Force, NonlinearForce
-from model.dynamics.harmonic_balance import solve_periodic
-from model.dynamics.periodic_record import PeriodicRecord
-from model.system.response import system_forces
+from fowtio_model import fourier
+from fowtio_model.dynamics.dofs import PLATFORM
+from fowtio_model.dynamics.force import Force, NonlinearForce
+from fowtio_model.dynamics.harmonic_balance import solve_periodic
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.system.response import system_forces
 
 
 @dataclass(eq=False)

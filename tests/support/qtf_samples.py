@@ -2,7 +2,7 @@
 
 import numpy as np
 
-from model.conventions import weight_stiffness
+from fowtio_model.conventions import weight_stiffness
 
 
 def polar(z: complex) -> str:

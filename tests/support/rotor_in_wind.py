@@ -5,8 +5,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import freeze
-from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep
+from fowtio_model.conventions import freeze
+from fowtio_model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -22,7 +22,7 @@ from fowtio.formats.openfast.edit import map_rows, set_channels
 from fowtio.formats.openfast.input import read_input
 from fowtio.results.report.agreement import study_agreement
 from fowtio.study.from_files import is_complete, write_files_study
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 from tests.support import ROOT
 from tests.support.folders import change, flat_copy
 from validation.tools.tables import print_table

@@ -16,7 +16,7 @@ import fowtio
 from fowtio.atomic import write_file
 from fowtio.formats.units import openfast_unit
 from fowtio.resources import case_folder
-from model.loads.statistics import ESTIMATES
+from fowtio_model.loads.statistics import ESTIMATES
 from tests.support import DATA
 
 SEEDS = 16

@@ -4,7 +4,7 @@ import json
 
 import numpy as np
 
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.state_space import Linearisation
 
 WAVE_INPUTS = (
     "SEA Extended input: wave elevation",

@@ -14,7 +14,7 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.input_files import MAIN, MOTIONS
 from fowtio.openfast.runs import find_program, run_program
-from model.environment.wind import WindState
+from fowtio_model.environment.wind import WindState
 from tests.support import ROOT
 from validation.tools.scorecard import paired, records
 from validation.tools.scorecard.wind import veers_field

@@ -14,7 +14,7 @@ from scipy.spatial.transform import Rotation
 
 from fowtio.formats.mooring.moordyn import read_moordyn
 from fowtio.openfast.runs import find_program
-from model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.environment.sea import SeaState, wave_spectrum
 
 HEADING = np.radians(30)
 SEA = SeaState(kind="jonswap", significant_height=6.0, peak_period=11.0, gamma=2.0)

@@ -15,9 +15,9 @@ from pathlib import Path
 import pandas as pd
 
 from fowtio.study.study_file import Study
-from model.loads.sections import ExtraOutputs
-from model.turbine.structure.channels import YAW_BEARING_FORCES
-from model.turbine.structure.kinematics import BLADE_CHANNELS
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.turbine.structure.channels import YAW_BEARING_FORCES
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 from validation.tools import short_records
 from validation.tools.scorecard.records import read_record, write_record
 

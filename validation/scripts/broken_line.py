@@ -17,7 +17,7 @@ import numpy as np
 import pandas as pd
 
 import fowtio
-from model.conventions import attitude
+from fowtio_model.conventions import attitude
 
 FOLDER = Path(__file__).parents[1]
 STUDIES = (

@@ -28,15 +28,15 @@ from fowtio.analysis.turbine.held import held_point
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.report.chart import BLUE, INK, SMALL, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
-from model.conventions import attitude_rate, euler_angles
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
-from model.system.response import solve
-from model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine
-from model.turbine.structure.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
-from model.turbine.structure.loads import LinearLoads, structural_loads
-from model.turbine.structure.turbine import platform_matrices
+from fowtio_model.conventions import attitude_rate, euler_angles
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.system.response import solve
+from fowtio_model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
+from fowtio_model.turbine.aeroelastic.turbine import AeroelasticTurbine
+from fowtio_model.turbine.structure.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
+from fowtio_model.turbine.structure.loads import LinearLoads, structural_loads
+from fowtio_model.turbine.structure.turbine import platform_matrices
 from validation.tools.tables import print_table
 
 ROOT = Path(__file__).parents[2]

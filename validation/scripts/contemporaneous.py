@@ -14,8 +14,8 @@ import fowtio
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.lifetime.sections import contemporaneous_loads, section_channels
-from model.loads.contemporaneous import MINIMUM, at_extremes
-from model.loads.resultants import COMPONENTS
+from fowtio_model.loads.contemporaneous import MINIMUM, at_extremes
+from fowtio_model.loads.resultants import COMPONENTS
 
 DECK = Path(__file__).parents[1] / "oc4_deepcwind" / "input" / "operating.fst"
 SEEDS, DURATION, STEP = 20, 600.0, 0.05

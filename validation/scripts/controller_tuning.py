@@ -22,9 +22,9 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from fowtio.study.study_file import Study
-from model.turbine.aero.performance import rotor_performance
-from model.turbine.control.simulation import ControlledRotor
-from model.turbine.control.tuning import GenericTuning
+from fowtio_model.turbine.aero.performance import rotor_performance
+from fowtio_model.turbine.control.simulation import ControlledRotor
+from fowtio_model.turbine.control.tuning import GenericTuning
 from validation.tools.reference_runs import stored_plan
 from validation.tools.tables import print_table
 

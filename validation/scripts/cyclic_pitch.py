@@ -23,7 +23,7 @@ from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.openfast.edit import set_channels, set_values
 from fowtio.formats.units import channel_unit
 from fowtio.openfast.runs import find_program, record, run_all, write_runs
-from model.conventions import even_angles
+from fowtio_model.conventions import even_angles
 from validation.tools.reference_runs import stored_plan
 from validation.tools.tables import print_table
 

@@ -35,11 +35,11 @@ from fowtio.report.document import Document, Rows
 from fowtio.report.plot import save_figure
 from fowtio.report.terminal import print_document
 from fowtio.results.report.coefficients import COEFFICIENT_TITLES
-from model.describe import internal, quantity, reported
-from model.hydro.database import HydroDatabase, full_matrix, interpolate
-from model.sizing.families import semisubmersible
-from model.sizing.lines import LineType
-from model.turbine.structure.contributions import platform_contribution, turbine_contribution
+from fowtio_model.describe import internal, quantity, reported
+from fowtio_model.hydro.database import HydroDatabase, full_matrix, interpolate
+from fowtio_model.sizing.families import semisubmersible
+from fowtio_model.sizing.lines import LineType
+from fowtio_model.turbine.structure.contributions import platform_contribution, turbine_contribution
 
 CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
 IN_PLANE = [0, 2, 4]  # surge, heave and pitch

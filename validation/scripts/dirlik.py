@@ -17,18 +17,18 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.verdict.results import LifetimeLoads
-from model.catalogue import STEEL_EXPONENT
-from model.loads.channels import channel_response, response_spectra
-from model.loads.fatigue import (
+from fowtio_model.catalogue import STEEL_EXPONENT
+from fowtio_model.loads.channels import channel_response, response_spectra
+from fowtio_model.loads.fatigue import (
     bending_directions,
     damage_equivalent_load,
     range_distribution,
     stress_moments,
 )
-from model.loads.lifetime import combined
-from model.loads.rainflow import rainflow_del
-from model.loads.resultants import BASE_MOMENT, COMPONENTS
-from model.loads.synthesis import range_factor
+from fowtio_model.loads.lifetime import combined
+from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.loads.resultants import BASE_MOMENT, COMPONENTS
+from fowtio_model.loads.synthesis import range_factor
 from validation.tools.gaussian import gaussian_histories
 
 SLOPES = np.array([3.0, 4.0, 5.0])  # of the S-N curves

@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 
 from fowtio.study.study_file import load
-from model.loads.fatigue import wohler_exponents
+from fowtio_model.loads.fatigue import wohler_exponents
 from validation.tools.scorecard.score import score_study
 from validation.tools.tables import print_table
 

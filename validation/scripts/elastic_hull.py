@@ -22,12 +22,12 @@ from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
-from model.conventions import point_motion
-from model.hull.elastic import PotentialBody
-from model.hydro.coefficients import HydroCoefficients, with_members
-from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import Members
-from model.hydro.strip.shape import buoyancy
+from fowtio_model.conventions import point_motion
+from fowtio_model.hull.elastic import PotentialBody
+from fowtio_model.hydro.coefficients import HydroCoefficients, with_members
+from fowtio_model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.strip.members import Members
+from fowtio_model.hydro.strip.shape import buoyancy
 from validation.tools.tables import print_table
 
 CASE = Path(__file__).parents[1] / "oc4_elastic"

@@ -45,9 +45,9 @@ from fowtio.study.references import Reference
 from fowtio.validation.criteria import GROUPS, PREDICTION, REPLAY, SMALL_MEAN, group_of
 from fowtio.validation.differences import decisive, difference_text, subject_of
 from fowtio.validation.results import Validation
-from model.conventions import PLATFORM_DOFS
-from model.environment.current import Current
-from model.loads.channels import MOTION_CHANNELS
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.current import Current
+from fowtio_model.loads.channels import MOTION_CHANNELS
 from validation.tools.reference_runs import stored_plan
 from validation.tools.third_party import SHARED
 

@@ -19,7 +19,7 @@ import pandas as pd
 
 import fowtio
 from fowtio.openfast.runs import find_program
-from model.frequencies import band_edges
+from fowtio_model.frequencies import band_edges
 from validation.tools.tables import print_table
 
 VALIDATION = Path(__file__).resolve().parent.parent

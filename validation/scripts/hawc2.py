@@ -17,7 +17,7 @@ import pandas as pd
 import scipy
 
 import fowtio
-from model.conventions import HOURS_PER_YEAR
+from fowtio_model.conventions import HOURS_PER_YEAR
 from validation.tools.tables import print_table
 from validation.tools.third_party import SHARED
 

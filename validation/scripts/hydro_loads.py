@@ -24,7 +24,7 @@ from fowtio.study.references import Reference
 from fowtio.validation.criteria import WAVEFORM
 from fowtio.validation.hydro_loads import load_causes
 from fowtio.validation.results import Validation
-from model.catalogue import HYDRO_LOADS
+from fowtio_model.catalogue import HYDRO_LOADS
 from validation.tools.reference_runs import stored_plan
 
 VALIDATION = Path(__file__).parents[1]

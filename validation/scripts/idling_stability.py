@@ -25,8 +25,8 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.input_files import MAIN
 from fowtio.openfast.runs import run_program, write_runs
 from fowtio.study.study_file import Study
-from model.environment.sea import SeaState
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.turbine.aero.aerodynamics import Parked
 from validation.tools.reference_runs import stored_plan
 
 NAME = "IEA-15-240-RWT-UMaineSemi"

@@ -21,8 +21,8 @@ from fowtio.lifetime.fatigue.tower import stress_utilisations
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.verdict.bounds import TOWER_STRESS
 from fowtio.openfast.runs import find_program, record, run_all, write_runs
-from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, components
-from model.loads.statistics import Statistics, stack
+from fowtio_model.loads.resultants import BASE_MOMENT, TOP_MOMENT, components
+from fowtio_model.loads.statistics import Statistics, stack
 from validation.tools.reference_runs import stored_plan
 from validation.tools.scorecard.report import FOLDER
 

@@ -23,7 +23,7 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.input_files import MAIN, WIND, WIND_FIELD
 from fowtio.openfast.runs import find_program, run_program, write_runs
 from fowtio.study.study_file import load
-from model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
 from validation.tools.scorecard.simulate import reference_plan
 
 SPEED, PITCH = 0.45, 0.0236  # rad/s and rad, the means of the load case

@@ -15,7 +15,7 @@ import numpy as np
 import fowtio
 from fowtio.analysis.analyse import point_response
 from fowtio.analysis.solved import point_statistics
-from model.loads.statistics import Statistics
+from fowtio_model.loads.statistics import Statistics
 
 SEAS = ((1.0, 6.0), (1.5, 9.0), (2.0, 7.0), (2.0, 12.0), (3.0, 9.0), (4.0, 8.0), (8.0, 12.0))
 FLOATERS = ("semi_5mw", "semi_15mw", "semi_22mw", "taut_5mw")

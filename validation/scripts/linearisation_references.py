@@ -31,9 +31,9 @@ from fowtio.openfast.linearisation.inputs import (
     set_springs,
 )
 from fowtio.openfast.runs import find_program, run_program
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
-from model.turbine.linearisation.mbc import (
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.turbine.linearisation.mbc import (
     blade_matrices,
     coordinate_labels,
     multi_blade,

@@ -22,7 +22,7 @@ from fowtio.study.references import Reference
 from fowtio.study.study_file import load
 from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.results import WAVES, SpectralValidation, Validation
-from model.timeseries.errors import amplitude_error, rao_error
+from fowtio_model.timeseries.errors import amplitude_error, rao_error
 
 DRAG_MODELS = {
     "third_order": "relative velocity, to third order",

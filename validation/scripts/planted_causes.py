@@ -23,9 +23,9 @@ from fowtio.formats.openfast.turbsim import write_turbsim
 from fowtio.study.references import Reference
 from fowtio.study.study_file import Study
 from fowtio.validation.causes.search import with_causes
-from model.conventions import PLATFORM_DOFS
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 from validation.tools.scorecard.paired import paired_cases, paired_field, record_path
 from validation.tools.scorecard.records import OVERLAP, read_record
 

@@ -16,7 +16,7 @@ from fowtio.design.hull.file import HullFile, read_hull
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.resources import case_folder
-from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
+from fowtio_model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
 
 HULLS = {
     "oc3_spar/hull.toml": "oc3_spar/input/oc3.fst",

@@ -20,10 +20,10 @@ import fowtio
 from fowtio.forces import ConstantMatrices
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS
-from model.hydro.coefficients import HydroCoefficients
-from model.system.assemble import assemble, natural_modes
-from model.system.farm import farm_equilibrium, farm_modes
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.system.assemble import assemble, natural_modes
+from fowtio_model.system.farm import farm_equilibrium, farm_modes
 
 CASE = Path(__file__).resolve().parent.parent / "shared_mooring"
 ORIGINS = np.array([[0.0, 0, 0], [1600.0, 0, 0]])

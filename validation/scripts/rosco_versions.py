@@ -24,7 +24,7 @@ import numpy as np
 import fowtio
 from fowtio.export.fmu.simulation.discon import BladedController, given_or_rosco, pad_parameters
 from fowtio.formats.openfast.discon import read_discon
-from model.turbine.control.simulation import ControlledRotor, RotorStep
+from fowtio_model.turbine.control.simulation import ControlledRotor, RotorStep
 
 VALIDATION = Path(__file__).parents[1]
 TURBINES = {  # deck, folder of its DISCON.IN, and mean wind speeds [m/s]

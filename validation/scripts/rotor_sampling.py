@@ -24,7 +24,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
-from model.environment.sea import SeaState
+from fowtio_model.environment.sea import SeaState
 
 FOLDER = Path(__file__).parent.parent
 STUDIES = {"oc4": FOLDER / "oc4_deepcwind/oc4_operating.fowt"} | {

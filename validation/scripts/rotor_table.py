@@ -14,8 +14,8 @@ import numpy as np
 
 from fowtio.atomic import write_file
 from fowtio.formats.deck.deck import read_deck
-from model.turbine.aero.blade_element import blade_performance
-from model.turbine.aero.performance import RotorPerformance
+from fowtio_model.turbine.aero.blade_element import blade_performance
+from fowtio_model.turbine.aero.performance import RotorPerformance
 
 
 def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> None:

@@ -43,17 +43,17 @@ from fowtio.report.plot import save_figure
 from fowtio.resources import case_folder
 from fowtio.results.tower import tower_report
 from fowtio.study.building.operating_points import assemble_study
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,
     marginal_mean,
     marginal_return_value,
 )
-from model.environment.sea import SeaState, regular_wave, wave_spectrum
-from model.environment.wind import WindState, wind_spectrum
-from model.hydro.database import interpolate
-from model.loads.sections import ExtraOutputs
+from fowtio_model.environment.sea import SeaState, regular_wave, wave_spectrum
+from fowtio_model.environment.wind import WindState, wind_spectrum
+from fowtio_model.hydro.database import interpolate
+from fowtio_model.loads.sections import ExtraOutputs
 from validation.scripts.bundled_records import errors
 from validation.tools.published import completed
 from validation.tools.tables import print_table

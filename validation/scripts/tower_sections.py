@@ -22,9 +22,9 @@ from fowtio.formats.openfast.edit import set_channels, set_values
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import tower_resultants
 from fowtio.study.study_file import Study
-from model.loads.resultants import section_moment
-from model.loads.sections import ExtraOutputs
-from model.loads.tower_profile import interpolated_loads, largest_moments
+from fowtio_model.loads.resultants import section_moment
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.loads.tower_profile import interpolated_loads, largest_moments
 from validation.tools import short_records
 from validation.tools.scorecard.paired import paired_cases
 from validation.tools.scorecard.records import read_record, write_record

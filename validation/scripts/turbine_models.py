@@ -21,7 +21,7 @@ from fowtio.formats.deck.deck import read_deck
 from fowtio.openfast.linearisation.linearise import linearise
 from fowtio.study.parts import Parts
 from fowtio.study.study_file import LinearisationEntry
-from model.catalogue import design_channels
+from fowtio_model.catalogue import design_channels
 from validation.tools.tables import print_table
 
 FOLDER = Path(__file__).parents[1] / "scorecard"

@@ -12,7 +12,7 @@ import pandas as pd
 import fowtio
 from fowtio.analysis.load_case_points import named_case
 from fowtio.study.study_file import load
-from model.environment.wind_grid import POINTS
+from fowtio_model.environment.wind_grid import POINTS
 from validation.tools.tables import print_table
 
 FOLDER = Path(__file__).parents[1] / "scorecard"

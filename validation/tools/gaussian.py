@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import numpy as np
 
-from model import fourier
-from model.frequencies import integration_weights
-from model.loads.fatigue import ORDERS
+from fowtio_model import fourier
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.fatigue import ORDERS
 
 
 def gaussian_histories(

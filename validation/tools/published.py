@@ -3,7 +3,7 @@
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.sizing.space import DesignSpace
+from fowtio_model.sizing.space import DesignSpace
 
 
 def completed(space: DesignSpace, designs: ArrayLike) -> np.ndarray:

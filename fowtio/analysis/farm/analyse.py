@@ -22,22 +22,22 @@ from fowtio.analysis.rotor_simulation import rotor_simulations
 from fowtio.analysis.solved import point_statistics
 from fowtio.errors import ModelError
 from fowtio.progress import log, prefixed
-from model.conventions import PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.excitation import wave_headings
-from model.dynamics.modes import Modes
-from model.dynamics.settings import Settings
-from model.environment.airy import wavenumber
-from model.frequencies import Peak
-from model.hydro.qtf import QTF
-from model.loads.channels import channel_response, force_outputs, response_spectra
-from model.loads.statistics import Statistics, channel_spectra, join, statistics
-from model.mooring.channels import anchor_channels, fairlead_channels, tension_names
-from model.reuse import cached_property
-from model.system.assemble import MeanPosition, System
-from model.system.closed_loop import RotorSimulation
-from model.system.farm import FarmPosition, farm_equilibrium, farm_modes, farm_response
-from model.system.response import Response
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.excitation import wave_headings
+from fowtio_model.dynamics.modes import Modes
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.frequencies import Peak
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.loads.channels import channel_response, force_outputs, response_spectra
+from fowtio_model.loads.statistics import Statistics, channel_spectra, join, statistics
+from fowtio_model.mooring.channels import anchor_channels, fairlead_channels, tension_names
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.assemble import MeanPosition, System
+from fowtio_model.system.closed_loop import RotorSimulation
+from fowtio_model.system.farm import FarmPosition, farm_equilibrium, farm_modes, farm_response
+from fowtio_model.system.response import Response
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

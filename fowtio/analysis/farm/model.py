@@ -12,9 +12,9 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.errors import ModelError
-from model.describe import brief_repr
-from model.environment.current import Current
-from model.mooring.network import MooringSystem
+from fowtio_model.describe import brief_repr
+from fowtio_model.environment.current import Current
+from fowtio_model.mooring.network import MooringSystem
 
 _CURRENT_HEADINGS = ("sub_surface_heading", "near_surface_heading", "depth_independent_heading")
 

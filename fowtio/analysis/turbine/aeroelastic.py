@@ -9,20 +9,20 @@ import numpy as np
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.analysis.wind import turbulent_wind, wind_grid
-from model.dynamics.settings import Settings
-from model.environment.wind import MeanWind
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.aeroelastic.aerodynamics import Airflow
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.kinematics import (
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.wind import MeanWind
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aeroelastic.aerodynamics import Airflow
+from fowtio_model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.kinematics import (
     BLADE_CHANNELS,
     COORDINATES,
     ROOT_CHANNELS,
     ROOT_LOADS,
     Kinematics,
 )
-from model.turbine.structure.loads import MeanState
+from fowtio_model.turbine.structure.loads import MeanState
 
 WIND_FREQUENCIES = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 """Of the turbulence [rad/s]; slower changes belong to the hourly mean wind speed."""

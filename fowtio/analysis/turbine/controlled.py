@@ -18,13 +18,13 @@ from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind, wind_grid
 from fowtio.cache import content_key, disk_cached, memory_cached
 from fowtio.errors import ModelError, OperatingPointError
-from model.describe import brief_repr
-from model.dynamics.excitation import Excitation
-from model.dynamics.settings import Settings
-from model.environment.rotor_wind import rotor_sensitivity, rotor_spectra
-from model.environment.wind import WindState, standard_deviation
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.aero.performance import (
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.rotor_wind import rotor_sensitivity, rotor_spectra
+from fowtio_model.environment.wind import WindState, standard_deviation
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
     RotorTable,
@@ -35,9 +35,9 @@ from model.turbine.aero.performance import (
     rotor_performance,
     spinning_inertia,
 )
-from model.turbine.aero.tower import with_tower_drag
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine
-from model.turbine.control.closed_loop import (
+from fowtio_model.turbine.aero.tower import with_tower_drag
+from fowtio_model.turbine.aeroelastic.turbine import AeroelasticTurbine
+from fowtio_model.turbine.control.closed_loop import (
     RotorInWind,
     identify,
     linear_rotor,
@@ -45,18 +45,18 @@ from model.turbine.control.closed_loop import (
     rotor_statistics,
     sample_at_rest,
 )
-from model.turbine.control.controller import RotorController
-from model.turbine.control.records import GROUPS
-from model.turbine.control.response import (
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.control.records import GROUPS
+from fowtio_model.turbine.control.response import (
     ROTOR_SIGNALS,
     RotorResponse,
     turbine_with_signals,
     with_idle_dofs,
 )
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.control.simulation import ControlledRotor
-from model.turbine.control.tangent import MeanController
-from model.turbine.linearisation.rotor import performance_through
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.control.simulation import ControlledRotor
+from fowtio_model.turbine.control.tangent import MeanController
+from fowtio_model.turbine.linearisation.rotor import performance_through
 
 # With half as many, σ of surge scatters by 2 %, because so few records cannot be balanced.
 FEWEST_RECORDS = 256

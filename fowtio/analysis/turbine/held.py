@@ -12,8 +12,8 @@ from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import Model, TurbineKind
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
-from model.dynamics.settings import Settings
-from model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -13,8 +13,8 @@ from fowtio.analysis.model import NAME_ELASTODYN, Model, TurbineKind
 from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.dynamics.settings import Settings
-from model.turbine.aero.performance import at_rotor_speed, head_spin_inertia
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.turbine.aero.performance import at_rotor_speed, head_spin_inertia
 
 _HIGHEST_RATIO = 2.0  # tip-speed ratio of an idling rotor, whose induction is neglected
 _FEATHERED = np.pi / 4  # blades at a larger pitch stall, and have little induction at any speed

@@ -15,13 +15,13 @@ from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients, with_yaw_error
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
-from model.environment.rotor_wind import RotorSensitivity
-from model.turbine.control.response import mounted_response
-from model.turbine.structure.channels import YAW_BEARING_FORCES
-from model.turbine.structure.interface import MatrixTurbine
-from model.turbine.structure.kinematics import ROTOR_DOFS
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import mounted
+from fowtio_model.environment.rotor_wind import RotorSensitivity
+from fowtio_model.turbine.control.response import mounted_response
+from fowtio_model.turbine.structure.channels import YAW_BEARING_FORCES
+from fowtio_model.turbine.structure.interface import MatrixTurbine
+from fowtio_model.turbine.structure.kinematics import ROTOR_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.turbine import mounted
 
 # In the scorecard's studies with constant matrices, a DEL of each is 24 to 66 % below OpenFAST's.
 _NEED_BLADES = (

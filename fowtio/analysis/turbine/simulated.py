@@ -8,17 +8,17 @@ from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import has_given_hub_loads
 from fowtio.parallel import in_threads
-from model.dynamics.dofs import reindex
-from model.dynamics.force import Force
-from model.dynamics.periodic_record import PeriodicRecord
-from model.environment.wind_field import WindField, random_field
-from model.turbine.aeroelastic.large_motion import LargeRotations
-from model.turbine.aeroelastic.nonlinear_blades import NonlinearBlades, SaturatingBlades
-from model.turbine.aeroelastic.sampled_wind import WindOfField
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine
-from model.turbine.control.in_record import RecordedWind
-from model.turbine.structure.elastic_base import ResidualOnHull, TurbineOnHull
-from model.turbine.structure.interface import LinearTurbine
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.force import Force
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.environment.wind_field import WindField, random_field
+from fowtio_model.turbine.aeroelastic.large_motion import LargeRotations
+from fowtio_model.turbine.aeroelastic.nonlinear_blades import NonlinearBlades, SaturatingBlades
+from fowtio_model.turbine.aeroelastic.sampled_wind import WindOfField
+from fowtio_model.turbine.aeroelastic.turbine import AeroelasticTurbine
+from fowtio_model.turbine.control.in_record import RecordedWind
+from fowtio_model.turbine.structure.elastic_base import ResidualOnHull, TurbineOnHull
+from fowtio_model.turbine.structure.interface import LinearTurbine
 
 _LARGE_ROTATION = 0.03  # rad; above this σ, the residual of the rotations is iterated
 

@@ -12,18 +12,18 @@ from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import ALL_DOFS, NAME_ELASTODYN, Model, TurbineKind
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.conventions import PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.force import widen
-from model.dynamics.settings import Settings
-from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.control.response import ROTOR_SIGNALS
-from model.turbine.linearisation.table import interpolated_turbine
-from model.turbine.structure.contributions import turbine_contribution
-from model.turbine.structure.matrices import structural_matrices
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
-from model.values import differences
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.force import widen
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.turbine.linearisation.table import interpolated_turbine
+from fowtio_model.turbine.structure.contributions import turbine_contribution
+from fowtio_model.turbine.structure.matrices import structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
+from fowtio_model.values import differences
 
 _MISSING_MOTION_EFFECT = 0.9  # turbulence causes nearly all of the roll and yaw in head seas
 

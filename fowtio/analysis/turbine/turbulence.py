@@ -11,12 +11,16 @@ from fowtio.alerts import note
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
-from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_sensitivity
-from model.environment.wind import WindState, standard_deviation
-from model.turbine.aero.performance import rotor_performance
-from model.turbine.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
-from model.turbine.structure.matrices import gradient_forces, tower_top_motion
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+from fowtio_model.environment.rotor_wind import (
+    ParkedSensitivity,
+    RotorSensitivity,
+    rotor_sensitivity,
+)
+from fowtio_model.environment.wind import WindState, standard_deviation
+from fowtio_model.turbine.aero.performance import rotor_performance
+from fowtio_model.turbine.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
+from fowtio_model.turbine.structure.matrices import gradient_forces, tower_top_motion
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 
 def with_gradients(

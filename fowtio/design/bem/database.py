@@ -17,7 +17,7 @@ from fowtio.formats.netcdf import write_dataset
 from fowtio.formats.text import read_text
 from fowtio.lazy import h5py, xr
 from fowtio.resources import case_folder
-from model.hydro.database import HydroDatabase
+from fowtio_model.hydro.database import HydroDatabase
 
 FORM = "fowtio hydrodynamic database 2"
 _FIXED_LENGTH = (*DIMENSIONS, "depth_points", "panels")

@@ -1,7 +1,7 @@
 """The semisubmersibles of the coefficient database, solved in parallel on a Chebyshev grid.
 
 Diameter, radius and draft vary. Every hull is solved at the same scaled frequencies
-(`model.hydro.database`): the phases of the waves between the columns and the resonances
+(`fowtio_model.hydro.database`): the phases of the waves between the columns and the resonances
 between them are then at the same position on all hulls, and what remains varies smoothly with the
 geometry.
 """
@@ -29,9 +29,9 @@ from fowtio.design.bem.solver import (
 )
 from fowtio.design.hull.meshes import semi_mesh
 from fowtio.parallel import claim_folder, workers
-from model.conventions import STANDARD_GRAVITY
-from model.hydro.database import HydroDatabase, hull_frequency, lagrange
-from model.sizing.families import semisubmersible
+from fowtio_model.conventions import STANDARD_GRAVITY
+from fowtio_model.hydro.database import HydroDatabase, hull_frequency, lagrange
+from fowtio_model.sizing.families import semisubmersible
 
 DIMENSIONS = ("diameter", "radius", "draft")
 RESONANCES = (2.175, 2.225, 2.275, 2.425, 4.175, 4.225, 4.575)  # steeper than steps of 0.05 follow

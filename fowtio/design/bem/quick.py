@@ -12,18 +12,24 @@ from fowtio.design.bem.solver import extrapolated
 from fowtio.design.hull.meshes import panel_mesh
 from fowtio.design.hull.panels import HullMesh, whole
 from fowtio.design.hull.union_mesh import symmetry_of
-from model.conventions import move_force, move_matrix
-from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
-from model.hydro.far_field import far_field_damping
-from model.hydro.interpolation import wave_phase
-from model.hydro.long_waves import SHORTEST, HullFlow, hull_flow, still_added_mass, wave_force
-from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
-from model.hydro.radiation import added_mass_of_damping, zero_added_mass_of_damping
-from model.hydro.strip.inertia import in_ideal_flow, inertia_elements
-from model.hydro.strip.members import Members
-from model.sizing.hull import Hull, Member
-from model.sizing.joined_hull import JoinedHull
+from fowtio_model.conventions import move_force, move_matrix
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from fowtio_model.hydro.far_field import far_field_damping
+from fowtio_model.hydro.interpolation import wave_phase
+from fowtio_model.hydro.long_waves import (
+    SHORTEST,
+    HullFlow,
+    hull_flow,
+    still_added_mass,
+    wave_force,
+)
+from fowtio_model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from fowtio_model.hydro.radiation import added_mass_of_damping, zero_added_mass_of_damping
+from fowtio_model.hydro.strip.inertia import in_ideal_flow, inertia_elements
+from fowtio_model.hydro.strip.members import Members
+from fowtio_model.sizing.hull import Hull, Member
+from fowtio_model.sizing.joined_hull import JoinedHull
 
 OMEGA = np.concatenate([np.arange(2, 21) * 0.025, 0.5 + np.arange(1, 51) * 0.05])  # rad/s
 HEADING = np.radians(np.arange(0.0, 181.0, 10.0))
@@ -35,7 +41,7 @@ _THINNEST_PLATE = 1 / 60  # of its width
 def quick_coefficients(
     hull: Hull, *, depth: float, density: float, gravity: float
 ) -> HydroCoefficients:
-    """Return the coefficients of a hull in the approximation of `model.hydro.long_waves`.
+    """Return the coefficients of a hull in the approximation of `fowtio_model.hydro.long_waves`.
 
     They reach 3 rad/s and cover all headings. Slender members have Morison's inertia.
     """

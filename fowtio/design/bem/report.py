@@ -26,8 +26,8 @@ from fowtio.report.plot import HULL, styled, view_axes
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.validation.compare.coefficient_report import difference_data, difference_table
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.differences import coefficient_differences
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.differences import coefficient_differences
 
 _MESH_CHANGE = {  # quantity, and unit of 10³ SI units
     "A11": ("Surge added mass", "t"),

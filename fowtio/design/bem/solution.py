@@ -26,9 +26,9 @@ from fowtio.design.hull.meshes import hull_meshes
 from fowtio.design.hull.panels import mesh_hydrostatics, whole
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
-from model.conventions import rigid_mass, weight_stiffness
-from model.hydro.coefficients import HydroCoefficients, excitation_at
-from model.hydro.far_field import far_field_drift
+from fowtio_model.conventions import rigid_mass, weight_stiffness
+from fowtio_model.hydro.coefficients import HydroCoefficients, excitation_at
+from fowtio_model.hydro.far_field import far_field_drift
 
 _FORM = 5  # of the files that hold a frequency
 

@@ -23,8 +23,8 @@ import numpy as np
 from fowtio.atomic import copy_path, move_file, remove_file
 from fowtio.design.hull.meshes import load_capytaine
 from fowtio.design.hull.panels import HullMesh
-from model.environment.airy import wavenumber
-from model.hydro.far_field import far_field_damping, sector_headings
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.far_field import far_field_damping, sector_headings
 
 EXTRAPOLATION = 0.77
 DEEP = 5.0

@@ -18,9 +18,9 @@ from fowtio.design.bem.quick import slender_elements
 from fowtio.design.bem.solution import solve_hull
 from fowtio.design.hull.file import HullFile
 from fowtio.errors import ModelError
-from model.hydro.coefficients import HydroCoefficients, tabulated, with_members
-from model.hydro.database import HydroDatabase, interpolate
-from model.sizing.hull import Hull
+from fowtio_model.hydro.coefficients import HydroCoefficients, tabulated, with_members
+from fowtio_model.hydro.database import HydroDatabase, interpolate
+from fowtio_model.sizing.hull import Hull
 
 HydroSource = Callable[[Hull], HydroCoefficients]
 OMEGA = np.concatenate([np.arange(1, 21) * 0.025, 0.5 + np.arange(1, 43) * 0.05])  # rad/s

@@ -38,17 +38,17 @@ from fowtio.study.building.source import Source
 from fowtio.study.line_strength import line_specification
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
-from model.dynamics.rigid_body import RigidBody
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
-from model.hull.elastic import AttachedMass
-from model.loads.line_components import COMPONENTS
-from model.mooring.system import MooringSystem
-from model.sizing.hull import Hull, Member, morison_members
-from model.sizing.rope_moorings import SEGMENT
-from model.sizing.station_keeping import LineSection
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.structure.tower import Tower
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.hull.elastic import AttachedMass
+from fowtio_model.loads.line_components import COMPONENTS
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.sizing.hull import Hull, Member, morison_members
+from fowtio_model.sizing.rope_moorings import SEGMENT
+from fowtio_model.sizing.station_keeping import LineSection
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.structure.tower import Tower
 
 CHAIN_CORROSION = 0.4  # mm of the diameter in a year, a usual allowance
 _MAX_SEGMENTS = 20  # of a line in MoorDyn

@@ -39,23 +39,29 @@ from fowtio.lifetime.verdict.stability import compartment_note
 from fowtio.progress import Progress, entry_point, log
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Options, load
-from model.conventions import about_axis, point_motion, weight_stiffness
-from model.environment.metocean.bins import expected_sea
-from model.environment.metocean.contours import highest_sea, level_range, reliability_index
-from model.environment.sea import shortest_period
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
-from model.loads.line_components import ROPES
-from model.loads.sections import ExtraOutputs
-from model.mooring.system import MooringState, mooring_state
-from model.reuse import cached_property
-from model.sizing.anchors import SAFETY
-from model.sizing.cost import CostItem, anchor_design_load, anchor_kind, floater_cost, tower_cost
-from model.sizing.floater import MooredHull, float_hull, require_upright
-from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.structure.tower_fe import tower_on_floater
-from model.turbine.structure.tube import tube_of
-from model.turbine.structure.turbine import platform_matrices
+from fowtio_model.conventions import about_axis, point_motion, weight_stiffness
+from fowtio_model.environment.metocean.bins import expected_sea
+from fowtio_model.environment.metocean.contours import highest_sea, level_range, reliability_index
+from fowtio_model.environment.sea import shortest_period
+from fowtio_model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from fowtio_model.loads.line_components import ROPES
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.mooring.system import MooringState, mooring_state
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.anchors import SAFETY
+from fowtio_model.sizing.cost import (
+    CostItem,
+    anchor_design_load,
+    anchor_kind,
+    floater_cost,
+    tower_cost,
+)
+from fowtio_model.sizing.floater import MooredHull, float_hull, require_upright
+from fowtio_model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.structure.tower_fe import tower_on_floater
+from fowtio_model.turbine.structure.tube import tube_of
+from fowtio_model.turbine.structure.turbine import platform_matrices
 
 COEFFICIENTS = ("quick", "bem", "database")
 APPROXIMATE = "with approximate hydrodynamic coefficients"

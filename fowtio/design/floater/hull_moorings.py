@@ -9,11 +9,11 @@ import numpy as np
 from fowtio.design.floater.turbine import Turbine
 from fowtio.design.hull.file import HullFile, stated_line
 from fowtio.errors import ModelError
-from model.mooring.system import mooring_state
-from model.sizing.hull import Hull
-from model.sizing.lines import balanced_centre, main_heading, spread_mooring
-from model.sizing.rope_moorings import PRETENSION, SYSTEMS, rope_mooring
-from model.sizing.station_keeping import (
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.lines import balanced_centre, main_heading, spread_mooring
+from fowtio_model.sizing.rope_moorings import PRETENSION, SYSTEMS, rope_mooring
+from fowtio_model.sizing.station_keeping import (
     StationKeeping,
     catenary_mooring,
     existing_mooring,

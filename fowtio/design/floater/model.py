@@ -10,17 +10,17 @@ from fowtio.analysis.model import Model
 from fowtio.design.floater.turbine import Turbine
 from fowtio.study.building.model import has_surface_drag, model_with, with_line_dynamics
 from fowtio.study.study_file import Options
-from model.hull.elastic import DEFAULT_MODES, FEWEST_MODES, ElasticHull
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.strip.drag import drag_members, surface_drag
-from model.hydro.strip.inertia import drift_members
-from model.sizing.floater import MooredHull
-from model.sizing.frame import hull_with_frame
-from model.sizing.hull import Hull, Member, morison_members
-from model.sizing.joined_hull import JoinedHull
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.structure.contributions import additional_contribution
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.hull.elastic import DEFAULT_MODES, FEWEST_MODES, ElasticHull
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.strip.drag import drag_members, surface_drag
+from fowtio_model.hydro.strip.inertia import drift_members
+from fowtio_model.sizing.floater import MooredHull
+from fowtio_model.sizing.frame import hull_with_frame
+from fowtio_model.sizing.hull import Hull, Member, morison_members
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.structure.contributions import additional_contribution
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 HULL_OPTIONS = Options(low_frequency_excitation="hydrostatic")
 """The options of a designed floater, unless its study sets others."""

@@ -12,8 +12,8 @@ from fowtio.design.floater.from_hull import NewStudy
 from fowtio.errors import FowtioError
 from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
-from model.sizing.cost import total_cost
-from model.sizing.tanks import Tank
+from fowtio_model.sizing.cost import total_cost
+from fowtio_model.sizing.tanks import Tank
 
 FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp", "members")
 _TANK_UNITS = {"density": "kg/m3", "mass": "kg", "capacity": "kg", "level": "m", "centre": "m"}

@@ -24,13 +24,13 @@ from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.openfast.version5 import refuse_fast7
 from fowtio.resources import case_folder
 from fowtio.study.rating import deck_rating
-from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
-from model.reuse import cached_property, shared_results
-from model.sizing.floater import MooredHull, float_hull
-from model.sizing.hull import Hull
-from model.sizing.lines import LineType, spread_mooring
-from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.aero.performance import (
+from fowtio_model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
+from fowtio_model.reuse import cached_property, shared_results
+from fowtio_model.sizing.floater import MooredHull, float_hull
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.lines import LineType, spread_mooring
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
+from fowtio_model.turbine.aero.performance import (
     OperatingSchedule,
     RotorPerformance,
     operating_schedule,
@@ -38,14 +38,14 @@ from model.turbine.aero.performance import (
     rotor_derivatives,
     rotor_performance,
 )
-from model.turbine.control.controller import RotorController
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.linearisation.table import TurbineTable, turbine_at
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.total_mass import TurbineMass, tower_and_top_mass
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.tube import TowerTube, tube_of, with_tube
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, mounted
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.linearisation.table import TurbineTable, turbine_at
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.total_mass import TurbineMass, tower_and_top_mass
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.tube import TowerTube, tube_of, with_tube
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, mounted
 
 _AIR_DENSITY = 1.225  # kg/m³
 _CONTROL_STEP = 0.05  # s; DT of an exported deck, at which OpenFAST calls the controller

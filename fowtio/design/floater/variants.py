@@ -18,8 +18,8 @@ from fowtio.design.hull.file import dimension_named, fixed_inertia, hull_dimensi
 from fowtio.errors import ModelError
 from fowtio.study.building.source import source_of
 from fowtio.study.study_file import Study
-from model.sizing.cost import total_cost
-from model.values import fingerprint
+from fowtio_model.sizing.cost import total_cost
+from fowtio_model.values import fingerprint
 
 _KEPT = 64  # floaters with their coefficients, because each load case asks for them again
 

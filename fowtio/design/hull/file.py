@@ -36,15 +36,15 @@ from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
-from model.names import nearest
-from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
-from model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.lines import LineType, Water, mooring_lines
-from model.sizing.rope_moorings import SYSTEMS
-from model.sizing.station_keeping import LINES, LineSection, likely_section
-from model.sizing.tanks import COMPARTMENT_SIZE
-from model.turbine.structure.tube import TowerTube
+from fowtio_model.names import nearest
+from fowtio_model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
+from fowtio_model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.lines import LineType, Water, mooring_lines
+from fowtio_model.sizing.rope_moorings import SYSTEMS
+from fowtio_model.sizing.station_keeping import LINES, LineSection, likely_section
+from fowtio_model.sizing.tanks import COMPARTMENT_SIZE
+from fowtio_model.turbine.structure.tube import TowerTube
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -13,10 +13,10 @@ from fowtio.design.hull.union_mesh import union_surface
 from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.results.scene.hull import member_hull
 from fowtio.study.hull_file import StudyHull
-from model.hull.elastic import ElasticHull
-from model.sizing.frame import hull_with_frame
-from model.sizing.hull import Hull
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.hull.elastic import ElasticHull
+from fowtio_model.sizing.frame import hull_with_frame
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 
 class HullUnderTurbine(StudyHull):

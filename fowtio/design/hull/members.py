@@ -13,13 +13,13 @@ import numpy as np
 from fowtio.errors import CaseError, Problem
 from fowtio.study.schemas.kinds import LENGTH, TEXT, Kind, number, numbers
 from fowtio.study.schemas.schema import REQUIRED, Schema, Value, check_mapping, line_of
-from model.conventions import about_axis, even_angles
-from model.mooring.system import MooringSystem
-from model.names import nearest
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import MemberLayout
-from model.sizing.station_keeping import LineSection
-from model.sizing.tanks import TankLayout
+from fowtio_model.conventions import about_axis, even_angles
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.names import nearest
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.members import MemberLayout
+from fowtio_model.sizing.station_keeping import LineSection
+from fowtio_model.sizing.tanks import TankLayout
 
 SEA_WATER = 1025.0  # kg/m³
 _TOWER_GAP, _FAIRLEAD_GAP = 0.5, 3.0  # m from the nearest member, at most

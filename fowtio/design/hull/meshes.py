@@ -24,7 +24,7 @@ from fowtio.design.hull.panels import (
 from fowtio.design.hull.union_mesh import union_mesh
 from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.formats.mesh import is_mesh, read_mesh
-from model.sizing.hull import Hull
+from fowtio_model.sizing.hull import Hull
 
 _THIN_PLATE = 0.05  # thickness over diameter
 SUNK_DECK = 0.05  # m

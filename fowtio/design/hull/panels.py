@@ -14,7 +14,7 @@ from itertools import pairwise
 import numpy as np
 
 from fowtio.formats.mesh import mirrored
-from model.conventions import about_axis, unit_vector
+from fowtio_model.conventions import about_axis, unit_vector
 
 PanelSize = float | Sequence[int]  # a length [m], or the number of panels on each segment
 WATERLINE_POWER = 1.4

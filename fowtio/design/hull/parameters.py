@@ -14,7 +14,7 @@ from typing import Any
 
 from fowtio.errors import CaseError, Problem
 from fowtio.study.schemas.schema import line_of
-from model.names import nearest
+from fowtio_model.names import nearest
 
 PARAMETERS = "parameters"
 _LARGEST = 1e20  # far above any inertia or modulus in SI units

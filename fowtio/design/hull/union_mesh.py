@@ -17,10 +17,10 @@ import numpy as np
 import scipy
 
 from fowtio.design.hull.panels import WATERLINE_POWER, HullMesh, quads
-from model.conventions import about_axis, even_angles, unit_vector
-from model.hydro.strip.shape import between
-from model.sizing.hull import Member
-from model.sizing.solids import WELD, below, grown, inside, united
+from fowtio_model.conventions import about_axis, even_angles, unit_vector
+from fowtio_model.hydro.strip.shape import between
+from fowtio_model.sizing.hull import Member
+from fowtio_model.sizing.solids import WELD, below, grown, inside, united
 
 if TYPE_CHECKING:
     from manifold3d import Manifold

@@ -22,19 +22,19 @@ from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.bounded import parse_yaml
 from fowtio.formats.text import read_text
 from fowtio.lazy import yaml
-from model.conventions import about_axis
-from model.hydro.strip.shape import between
-from model.loads.line_components import COMPONENTS
-from model.mooring.system import MooringSystem
-from model.names import nearest
-from model.reuse import cached_property
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.lines import LineType, Water
-from model.sizing.members import SAME_POINT, MemberLayout
-from model.sizing.rope_moorings import polyester
-from model.sizing.station_keeping import LineSection, chain, likely_section, strand
-from model.sizing.tanks import TankLayout
-from model.turbine.structure.tube import TowerTube
+from fowtio_model.conventions import about_axis
+from fowtio_model.hydro.strip.shape import between
+from fowtio_model.loads.line_components import COMPONENTS
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.names import nearest
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.lines import LineType, Water
+from fowtio_model.sizing.members import SAME_POINT, MemberLayout
+from fowtio_model.sizing.rope_moorings import polyester
+from fowtio_model.sizing.station_keeping import LineSection, chain, likely_section, strand
+from fowtio_model.sizing.tanks import TankLayout
+from fowtio_model.turbine.structure.tube import TowerTube
 
 SUFFIXES = (".yaml", ".yml")
 _READ = ("floating_platform", "mooring", "tower")

@@ -16,8 +16,8 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.bounded import load_dataset
 from fowtio.formats.netcdf import write_dataset
 from fowtio.lazy import xr
-from model.sizing.quantities import Evaluation
-from model.sizing.space import DesignSpace
+from fowtio_model.sizing.quantities import Evaluation
+from fowtio_model.sizing.space import DesignSpace
 
 
 @dataclass(eq=False, kw_only=True)

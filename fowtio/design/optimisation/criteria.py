@@ -21,8 +21,8 @@ from fowtio.lifetime.verdict.bounds import at_worst, widened
 from fowtio.lifetime.verdict.deficits import DEFICITS
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.results.checks.results import slack_ratios
-from model.loads.resultants import HEEL, OFFSET
-from model.sizing.quantities import (
+from fowtio_model.loads.resultants import HEEL, OFFSET
+from fowtio_model.sizing.quantities import (
     CRITERIA,
     LINEARITY,
     LIVES,
@@ -33,7 +33,7 @@ from model.sizing.quantities import (
     STALL,
     WALL,
 )
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 (_LARGE_MOTIONS,) = (deficit for deficit in DEFICITS if "large_motion" in deficit.codes)
 _USUAL_DAMPING = 0.02  # the scale of a damping ratio as a utilisation

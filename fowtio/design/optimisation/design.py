@@ -33,17 +33,17 @@ from fowtio.lifetime.verdict.study import (
     with_section,
 )
 from fowtio.study.study_file import Options, Study
-from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.settings import Settings
-from model.frequencies import resonance_peak
-from model.loads.channels import MOTION_CHANNELS
-from model.loads.resultants import HEEL
-from model.loads.sections import ExtraOutputs
-from model.loads.statistics import Statistics, stack
-from model.mooring.system import MooringState, mooring_state
-from model.reuse import cached_property
-from model.sizing.cost import (
+from fowtio_model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.frequencies import resonance_peak
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.loads.resultants import HEEL
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.loads.statistics import Statistics, stack
+from fowtio_model.mooring.system import MooringState, mooring_state
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.cost import (
     CostItem,
     anchor_design_load,
     anchor_kind,
@@ -51,11 +51,11 @@ from model.sizing.cost import (
     total_cost,
     tower_cost,
 )
-from model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
-from model.sizing.floater import MooredHull
-from model.sizing.quantities import STALL, quantity_value
-from model.sizing.station_keeping import LineSection
-from model.turbine.structure.tube import tube_of
+from fowtio_model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
+from fowtio_model.sizing.floater import MooredHull
+from fowtio_model.sizing.quantities import STALL, quantity_value
+from fowtio_model.sizing.station_keeping import LineSection
+from fowtio_model.turbine.structure.tube import tube_of
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -89,7 +89,7 @@ class Foundation:
 class Design:
     """A design whose load cases are analysed on first use.
 
-    It implements `model.sizing.quantities.AnalysedDesign`, which gives the units.
+    It implements `fowtio_model.sizing.quantities.AnalysedDesign`, which gives the units.
 
     Attributes
     ----------

@@ -25,13 +25,13 @@ from fowtio.design.optimisation.file import SEARCH_SETTINGS, OptimisationStudy
 from fowtio.errors import ModelError
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.study_file import Options
-from model.dynamics.excitation import wave_headings
-from model.dynamics.settings import Settings
-from model.reuse import cached_property
-from model.sizing.hull import Hull
-from model.sizing.quantities import Constraint
-from model.sizing.space import DesignSpace, DesignVariable
-from model.values import fingerprint
+from fowtio_model.dynamics.excitation import wave_headings
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.quantities import Constraint
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.values import fingerprint
 
 
 @dataclass(frozen=True, kw_only=True)

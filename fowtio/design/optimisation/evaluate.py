@@ -17,7 +17,14 @@ from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.file import OptimisationStudy
 from fowtio.design.optimisation.labels import violation_text
 from fowtio.errors import CaseError, FowtioError
-from model.sizing.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
+from fowtio_model.sizing.quantities import (
+    LIFE,
+    RESPONSE,
+    Constraint,
+    Evaluation,
+    level_of,
+    split_name,
+)
 
 IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved
 

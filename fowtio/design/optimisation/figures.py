@@ -33,7 +33,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.geometry import Scene
 from fowtio.results.scene.hull import member_hull
-from model.sizing.hull import Member
+from fowtio_model.sizing.hull import Member
 
 _WIDTH = 440.0  # of two panels in a row [px]
 

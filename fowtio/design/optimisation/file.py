@@ -45,17 +45,17 @@ from fowtio.study.study_file import (
     DesignLimits,
     Options,
 )
-from model.conventions import HOURS_PER_YEAR
-from model.describe import brief_repr
-from model.dynamics.settings import DEL_METHODS, Settings
-from model.environment.metocean.bins import binned_states
-from model.environment.sea import SeaState, shortest_period
-from model.hydro.drag.linearisation import DRAG_MODELS
-from model.loads.sn_curves import ENVIRONMENTS
-from model.reuse import cached_property
-from model.sizing.quantities import LIFE, QUANTITIES, check_name, level_of
-from model.sizing.space import DIMENSIONS, DesignVariable
-from model.turbine.structure.resonance import REQUIRED_MARGIN
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import DEL_METHODS, Settings
+from fowtio_model.environment.metocean.bins import binned_states
+from fowtio_model.environment.sea import SeaState, shortest_period
+from fowtio_model.hydro.drag.linearisation import DRAG_MODELS
+from fowtio_model.loads.sn_curves import ENVIRONMENTS
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.quantities import LIFE, QUANTITIES, check_name, level_of
+from fowtio_model.sizing.space import DIMENSIONS, DesignVariable
+from fowtio_model.turbine.structure.resonance import REQUIRED_MARGIN
 
 METHODS = ("slopes", "ga", "nsga2", "grid")
 TURBINES = ("dtu10mw", "nrel5mw", "iea15mw", "iea22mw")

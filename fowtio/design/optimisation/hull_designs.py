@@ -34,13 +34,13 @@ from fowtio.lifetime.verdict.bounds import has_pitch_control
 from fowtio.lifetime.verdict.walls import least_walls
 from fowtio.study.design_physics import has_slow_drift
 from fowtio.study.study_file import Options
-from model.dynamics.settings import Settings
-from model.hull.stress import stressed_ends
-from model.loads.tower_profile import evaluated_stations
-from model.reuse import cached_property
-from model.sizing.floater import has_tendons
-from model.sizing.hull import Hull
-from model.sizing.quantities import (
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.hull.stress import stressed_ends
+from fowtio_model.loads.tower_profile import evaluated_stations
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.floater import has_tendons
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.quantities import (
     BALLAST_RESERVE,
     CONTROLLER_MARGIN,
     LINEARITY,

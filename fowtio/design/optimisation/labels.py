@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from fowtio.alerts import first_few
 from fowtio.report.table import number
-from model.sizing.quantities import (
+from fowtio_model.sizing.quantities import (
     BALLAST_RESERVE,
     CONTROLLER_MARGIN,
     CRITERIA,
@@ -15,7 +15,7 @@ from model.sizing.quantities import (
     Constraint,
     split_name,
 )
-from model.sizing.space import DesignVariable
+from fowtio_model.sizing.space import DesignVariable
 
 DIMENSION_LABELS = {
     "diameter": "Column diameter",

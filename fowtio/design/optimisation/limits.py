@@ -17,8 +17,8 @@ import scipy
 
 from fowtio.design.optimisation.results import StageResult
 from fowtio.design.optimisation.slopes import LogScale, objective_unit, slope_name
-from model.sizing.quantities import Constraint
-from model.sizing.space import DesignVariable
+from fowtio_model.sizing.quantities import Constraint
+from fowtio_model.sizing.space import DesignVariable
 
 NEAR = 0.02  # slack within which a constraint is active
 RELAXATION = 0.01  # of a limit, for which a saving is given

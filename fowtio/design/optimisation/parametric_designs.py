@@ -32,15 +32,15 @@ from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.resources import case_folder
-from model.dynamics.settings import Settings
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.database import HydroDatabase
-from model.reuse import cached_property
-from model.sizing.families import oc4
-from model.sizing.hull import Hull
-from model.sizing.lines import length_for_stiffness, straight_distance
-from model.sizing.space import DIMENSIONS, DesignSpace
-from model.sizing.station_keeping import line_section
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.database import HydroDatabase
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.families import oc4
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.lines import length_for_stiffness, straight_distance
+from fowtio_model.sizing.space import DIMENSIONS, DesignSpace
+from fowtio_model.sizing.station_keeping import line_section
 
 OC4_SURGE_STIFFNESS = 7.08e4  # N/m, NREL/TP-5000-60601
 _BEM_TABLE = """

@@ -36,7 +36,7 @@ from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figure
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, number, table_of
 from fowtio.results.checks import all_alerts
-from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
+from fowtio_model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
 
 _SI = {
     "t": "kg",

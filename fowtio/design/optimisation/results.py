@@ -15,9 +15,9 @@ from fowtio.design.optimisation.file import OptimisationStudy, Stage
 from fowtio.design.optimisation.labels import violation_text
 from fowtio.design.optimisation.slopes import Slopes
 from fowtio.design.optimisation.verification import Verification
-from model.describe import brief_repr
-from model.sizing.quantities import TOWER_FIT, Constraint
-from model.sizing.space import DesignSpace
+from fowtio_model.describe import brief_repr
+from fowtio_model.sizing.quantities import TOWER_FIT, Constraint
+from fowtio_model.sizing.space import DesignSpace
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

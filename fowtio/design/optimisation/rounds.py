@@ -31,8 +31,8 @@ from fowtio.design.optimisation.verification import TunedStudy, tuned_study, ver
 from fowtio.errors import CheckError, ModelError
 from fowtio.lazy import joblib
 from fowtio.progress import RESULT, log, prefixed, silenced
-from model.sizing.quantities import CRITERIA, TOWER_FIT, Constraint
-from model.sizing.space import DesignSpace
+from fowtio_model.sizing.quantities import CRITERIA, TOWER_FIT, Constraint
+from fowtio_model.sizing.space import DesignSpace
 
 MAX_PICKS = 12
 _FIRST_STEP, _LATER_STEP = 0.4, 0.15  # of the ranges, in the first round and in the others

@@ -26,7 +26,7 @@ from fowtio.design.optimisation.rounds import StageSearch, design_budget
 from fowtio.design.optimisation.verification import tuned_study
 from fowtio.errors import ModelError
 from fowtio.progress import Progress, entry_point, log, prefixed
-from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of
+from fowtio_model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of
 
 
 def designs_of(study: OptimisationStudy) -> DesignModel:

@@ -11,7 +11,7 @@ from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.labels import name_in_sentence
 from fowtio.errors import ModelError, install_hint
 from fowtio.progress import log
-from model.sizing.space import DesignSpace
+from fowtio_model.sizing.space import DesignSpace
 
 _GRID_PART = 500
 

@@ -15,8 +15,8 @@ from fowtio.design.optimisation.results import OptimisationResult, StageResult
 from fowtio.design.optimisation.verification import Verification
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.progress import log
-from model.sizing.quantities import Constraint, Evaluation
-from model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.sizing.quantities import Constraint, Evaluation
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
 
 OUTSIDE = "outside the stage's reduced space"
 

@@ -22,8 +22,8 @@ import scipy
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.labels import name_in_sentence, violated_limit
 from fowtio.progress import log, silenced
-from model.sizing.quantities import Constraint
-from model.sizing.space import DesignSpace
+from fowtio_model.sizing.quantities import Constraint
+from fowtio_model.sizing.space import DesignSpace
 
 Slopes = Mapping[str, np.ndarray]
 """By quantity, the slopes (variables,) of the objective and of the slack of each constraint.

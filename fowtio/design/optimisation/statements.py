@@ -17,8 +17,8 @@ from fowtio.design.optimisation.rounds import why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
 from fowtio.design.optimisation.tables import active_label, percent
 from fowtio.lifetime.verdict.stability import stability_assumptions
-from model.sizing.cost import CostItem, total_cost
-from model.sizing.quantities import LIFE, level_of, split_name
+from fowtio_model.sizing.cost import CostItem, total_cost
+from fowtio_model.sizing.quantities import LIFE, level_of, split_name
 
 OF_THESIS = (
     "These searches have the constraints of the source thesis, and not the design criteria. Drag,"

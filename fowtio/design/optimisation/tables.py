@@ -31,7 +31,7 @@ from fowtio.design.optimisation.results import (
 from fowtio.design.optimisation.sensitivity import Findings
 from fowtio.design.optimisation.verification import Verification
 from fowtio.report.table import ROW, Table, columns, table_of
-from model.sizing.quantities import CRITERIA, Constraint, split_name
+from fowtio_model.sizing.quantities import CRITERIA, Constraint, split_name
 
 CHECKED = ("frequency_margin", "anchor_use")
 """Quantities that are reported for the optima, but not computed for every design of a search."""

@@ -28,8 +28,8 @@ from fowtio.parallel import workers
 from fowtio.progress import prefixed
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
-from model.describe import brief_repr
-from model.sizing.quantities import CRITERIA, quantity_value, split_name
+from fowtio_model.describe import brief_repr
+from fowtio_model.sizing.quantities import CRITERIA, quantity_value, split_name
 
 LEAST_MARGIN = 0.05  # of the speed loop; half of the modulus margin at which a tuning aims
 NO_SHUTDOWNS = "The shutdowns were not simulated, so the extreme loads may be higher."

@@ -19,12 +19,12 @@ from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
 from fowtio.design.tuning.descent import Position
 from fowtio.design.tuning.evaluator import Evaluator
 from fowtio.design.tuning.trial import Trial
-from model.loads.retuned import LoadAndSpeed, RetunedCase
-from model.loads.statistics import Statistics
-from model.system.speed_loop import SpeedLoop, margins_on_grid
-from model.turbine.control.controller import RotorController
-from model.turbine.control.response import ROTOR_SIGNALS
-from model.turbine.control.retuning import RetunableController
+from fowtio_model.loads.retuned import LoadAndSpeed, RetunedCase
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.system.speed_loop import SpeedLoop, margins_on_grid
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.turbine.control.retuning import RetunableController
 
 Estimate = Callable[[Position], np.ndarray]
 

@@ -19,13 +19,13 @@ from fowtio.design.tuning.trial import Targets, Trial
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.discon import has_floating_feedback
 from fowtio.progress import log
-from model.blocks import Block
-from model.catalogue import STEEL_EXPONENT
-from model.loads.statistics import Statistics
-from model.reuse import cached_property
-from model.system.speed_loop import SpeedLoop
-from model.turbine.control.controller import RotorController
-from model.turbine.control.tuning import GenericTuning
+from fowtio_model.blocks import Block
+from fowtio_model.catalogue import STEEL_EXPONENT
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.speed_loop import SpeedLoop
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.control.tuning import GenericTuning
 
 _NO_GAIN = 1e-6  # s
 

@@ -12,9 +12,9 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.site import Site
-from model.environment.sea import SeaState
-from model.environment.wind import turbulence_sigma
-from model.hydro.coefficients import most_parallel_heading
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import turbulence_sigma
+from fowtio_model.hydro.coefficients import most_parallel_heading
 
 _PITCH_ACTIVE = 0.9  # of the rated wind speed; the pitch gains hardly change milder load cases
 _FATIGUE_CASES = 3

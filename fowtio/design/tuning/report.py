@@ -39,9 +39,9 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, columns, damping_cell
 from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.results.inputs import origin, provenance_of
-from model.describe import quantity
-from model.loads.statistics import Statistics
-from model.system.speed_loop import Margins
+from fowtio_model.describe import quantity
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.system.speed_loop import Margins
 
 _MODES = {"surge": "Surge", "pitch": "Pitch", "rotor_speed": "Speed"}
 _SCHEDULES = {"PC_GS_KP": "s", "PC_GS_KI": "-"}  # with their units

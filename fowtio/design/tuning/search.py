@@ -19,8 +19,8 @@ from fowtio.design.tuning.evaluator import Evaluator, with_responses
 from fowtio.design.tuning.trial import Targets, Trial, Tuning
 from fowtio.errors import ModelError
 from fowtio.progress import ProgressBar, log
-from model.catalogue import STEEL_EXPONENT
-from model.turbine.control.controller import RotorController
+from fowtio_model.catalogue import STEEL_EXPONENT
+from fowtio_model.turbine.control.controller import RotorController
 
 _TRIALS = 8
 _SCATTERED = 100  # positions at which a missed margin is sought; as many then refine the best

@@ -11,11 +11,11 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, modal_points
 from fowtio.analysis.model import Model
-from model.describe import brief_repr
-from model.loads.statistics import Statistics
-from model.reuse import cached_property
-from model.system.assemble import FreeFloater, natural_modes
-from model.system.speed_loop import Margins, speed_mode
+from fowtio_model.describe import brief_repr
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.assemble import FreeFloater, natural_modes
+from fowtio_model.system.speed_loop import Margins, speed_mode
 
 
 class Targets(NamedTuple):

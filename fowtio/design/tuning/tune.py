@@ -24,7 +24,7 @@ from fowtio.lifetime.site import Site
 from fowtio.lifetime.verdict.bounds import overspeed_limit
 from fowtio.progress import Progress, entry_point
 from fowtio.study.building.source import source_of
-from model.turbine.control.tuning import GenericTuning
+from fowtio_model.turbine.control.tuning import GenericTuning
 
 _LOWEST_WIND = 1.1  # of the rated wind speed; nearer to it the blade pitch is mostly at its limit
 # Of the limit of the rotor speed. A verdict has more load cases and more physics than a tuning.

@@ -13,9 +13,9 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from model.state_space.cyclic_pitch import CYCLIC_PITCH
-from model.state_space.state_space import StateSpace
-from model.turbine.structure.kinematics import ROOT_CHANNELS, multi_blade_rows
+from fowtio_model.state_space.cyclic_pitch import CYCLIC_PITCH
+from fowtio_model.state_space.state_space import StateSpace
+from fowtio_model.turbine.structure.kinematics import ROOT_CHANNELS, multi_blade_rows
 
 _BLADES = (1, 2, 3)
 PITCH_OFFSETS = {

@@ -38,41 +38,41 @@ from fowtio.export.fmu.tables import (
 from fowtio.export.state_space.fit import SolvedCase, separation, solved_case, with_headings
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks.results import shutdown_speed
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.dynamics.excitation import WIND_INPUTS, Excitation
-from model.environment.airy import depth_profiles, wavenumber
-from model.environment.sea import SeaState
-from model.environment.wind import WindState
-from model.frequencies import band_edges, midpoints
-from model.froude import frequency_factor
-from model.hydro.coefficients import HydroCoefficients, headings_cover
-from model.hydro.drag.drift_damping import damped
-from model.hydro.drag.linearisation import follows_water, linear_drag_model
-from model.hydro.qtf import QTF
-from model.interpolation import interpolate
-from model.loads.channels import MOTION_CHANNELS, response_spectra
-from model.mooring.channels import is_tension
-from model.mooring.yaw_moment import SecondOrderYaw, yaw_spectra
-from model.state_space.equations import LinearEquations, force_signals
-from model.state_space.hull_drag import (
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.excitation import WIND_INPUTS, Excitation
+from fowtio_model.environment.airy import depth_profiles, wavenumber
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import WindState
+from fowtio_model.frequencies import band_edges, midpoints
+from fowtio_model.froude import frequency_factor
+from fowtio_model.hydro.coefficients import HydroCoefficients, headings_cover
+from fowtio_model.hydro.drag.drift_damping import damped
+from fowtio_model.hydro.drag.linearisation import follows_water, linear_drag_model
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.interpolation import interpolate
+from fowtio_model.loads.channels import MOTION_CHANNELS, response_spectra
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.mooring.yaw_moment import SecondOrderYaw, yaw_spectra
+from fowtio_model.state_space.equations import LinearEquations, force_signals
+from fowtio_model.state_space.hull_drag import (
     HullDrag,
     exciting_drag,
     hull_drag,
     third_order_damping,
     with_fewer_elements,
 )
-from model.state_space.line_drag import HIGH_PASS, LineDrag, line_drag
-from model.state_space.mooring_table import MooringTable, mooring_table
-from model.state_space.ports import WAVE_FORCES, linear_range, load_port
-from model.state_space.reduction import Reduction
-from model.state_space.remainder import line_loads, missed_line_loads
-from model.state_space.wind_filter import averaging_filter
-from model.system.assemble import System, to_platform
-from model.system.response import Response, platform_drag, solve
-from model.turbine.control.stopping import StoppingRotor
-from model.turbine.control.tuning import CUT_OUT
-from model.turbine.structure.channels import turning_channels
+from fowtio_model.state_space.line_drag import HIGH_PASS, LineDrag, line_drag
+from fowtio_model.state_space.mooring_table import MooringTable, mooring_table
+from fowtio_model.state_space.ports import WAVE_FORCES, linear_range, load_port
+from fowtio_model.state_space.reduction import Reduction
+from fowtio_model.state_space.remainder import line_loads, missed_line_loads
+from fowtio_model.state_space.wind_filter import averaging_filter
+from fowtio_model.system.assemble import System, to_platform
+from fowtio_model.system.response import Response, platform_drag, solve
+from fowtio_model.turbine.control.stopping import StoppingRotor
+from fowtio_model.turbine.control.tuning import CUT_OUT
+from fowtio_model.turbine.structure.channels import turning_channels
 
 SEA_STEP = (
     0.025  # rad/s; the phase of the force on a column 50 m aside turns by 0.25 rad at 1 rad/s

@@ -26,10 +26,10 @@ from fowtio.export.fmu.names import (
 )
 from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable, is_tabulated
 from fowtio.parallel import in_threads
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.environment.sea import default_gamma
-from model.reuse import cached_property
-from model.state_space.state_space import ModalForm, StateSpace, modal_form
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.environment.sea import default_gamma
+from fowtio_model.reuse import cached_property
+from fowtio_model.state_space.state_space import ModalForm, StateSpace, modal_form
 
 DEFAULT_STOP = 600.0  # s, end of the default experiment
 MAX_SUBSTEP = 0.1  # s: longest part of a step while sea or wind change inside it

@@ -45,18 +45,18 @@ from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.results.inputs import provenance_of
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
-from model.describe import brief_repr
-from model.dynamics.dofs import reindex
-from model.froude import frequency_factor
-from model.state_space.equations import BASE_INPUTS, WINDS
-from model.state_space.line_drag import DYNAMIC_FORCES
-from model.state_space.mooring_table import COORDINATES
-from model.state_space.moving_base import HULL_LOADS, BaseHeights
-from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
-from model.state_space.radiation.fit import RadiationFit
-from model.state_space.wave_flow import flow_output_names
-from model.state_space.wind_filter import rotor_gain
-from model.turbine.structure.channels import CYCLIC_ROWS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.froude import frequency_factor
+from fowtio_model.state_space.equations import BASE_INPUTS, WINDS
+from fowtio_model.state_space.line_drag import DYNAMIC_FORCES
+from fowtio_model.state_space.mooring_table import COORDINATES
+from fowtio_model.state_space.moving_base import HULL_LOADS, BaseHeights
+from fowtio_model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
+from fowtio_model.state_space.radiation.fit import RadiationFit
+from fowtio_model.state_space.wave_flow import flow_output_names
+from fowtio_model.state_space.wind_filter import rotor_gain
+from fowtio_model.turbine.structure.channels import CYCLIC_ROWS
 
 VERSIONS = ("2.0", "3.0")
 CONTROLLERS = ("deck", "none")

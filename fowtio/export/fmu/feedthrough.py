@@ -15,10 +15,10 @@ import numpy as np
 from fowtio.export.fmu.blade_pitch import BLADE_MOMENTS, PITCH_OFFSETS, composed_moments
 from fowtio.export.fmu.names import COMMANDS, LINE_FAILURE, MEASURED_WIND, STATUS
 from fowtio.export.fmu.tables import FmuTables
-from model.state_space.cyclic_pitch import CYCLIC_PITCH
-from model.state_space.equations import BASE_INPUTS, WINDS
-from model.state_space.ports import SENSED_BLEND, WAVE_FORCES
-from model.state_space.state_space import StateSpace
+from fowtio_model.state_space.cyclic_pitch import CYCLIC_PITCH
+from fowtio_model.state_space.equations import BASE_INPUTS, WINDS
+from fowtio_model.state_space.ports import SENSED_BLEND, WAVE_FORCES
+from fowtio_model.state_space.state_space import StateSpace
 
 _AERODYNAMIC = ("rotor_thrust", "RtAeroMxh")
 _BASE_MOTION = tuple(name for name in BASE_INPUTS if not name.endswith("acceleration"))

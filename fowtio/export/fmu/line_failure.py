@@ -8,7 +8,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from model.state_space.leg_tables import FailingMoorings, failing_moorings
+from fowtio_model.state_space.leg_tables import FailingMoorings, failing_moorings
 
 
 def require_lines(model: Model, moorings: bool) -> None:

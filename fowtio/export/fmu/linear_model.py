@@ -39,27 +39,27 @@ from fowtio.export.state_space.fit import (
 from fowtio.export.state_space.individual_pitch import INDIVIDUAL_PITCH, why_no_individual_pitch
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import operating_point_alerts, require_stable
-from model.dynamics.dofs import reindex
-from model.froude import frequency_factor
-from model.hydro.drag.linearisation import follows_water
-from model.loads.channels import LinearOutputs, join_outputs
-from model.loads.sections import anchor_tensions
-from model.state_space import ports
-from model.state_space.cyclic_pitch import CYCLIC_PITCH, with_cyclic_pitch
-from model.state_space.excitation import LONG_SHIFT, WaveForce
-from model.state_space.exciting_drag import (
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.froude import frequency_factor
+from fowtio_model.hydro.drag.linearisation import follows_water
+from fowtio_model.loads.channels import LinearOutputs, join_outputs
+from fowtio_model.loads.sections import anchor_tensions
+from fowtio_model.state_space import ports
+from fowtio_model.state_space.cyclic_pitch import CYCLIC_PITCH, with_cyclic_pitch
+from fowtio_model.state_space.excitation import LONG_SHIFT, WaveForce
+from fowtio_model.state_space.exciting_drag import (
     drag_growth,
     grown_filter,
     growth_ports,
     with_exciting_drag,
 )
-from model.state_space.line_drag import with_dynamic_forces
-from model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
-from model.state_space.reduction import Reduction
-from model.state_space.state_space import StateSpace, reduce_balanced
-from model.state_space.wave_drift import DriftForm, fit_drift
-from model.state_space.wave_flow import fit_flow, with_flow
-from model.system.points import Point
+from fowtio_model.state_space.line_drag import with_dynamic_forces
+from fowtio_model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
+from fowtio_model.state_space.reduction import Reduction
+from fowtio_model.state_space.state_space import StateSpace, reduce_balanced
+from fowtio_model.state_space.wave_drift import DriftForm, fit_drift
+from fowtio_model.state_space.wave_flow import fit_flow, with_flow
+from fowtio_model.system.points import Point
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from fowtio.export.fmu.blade_pitch import BLADE_MOMENTS, PITCH_OFFSETS
 from fowtio.formats.units import from_si
-from model.catalogue import Location, definition
+from fowtio_model.catalogue import Location, definition
 
 MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
 COMMAND_MODE = "command_mode"

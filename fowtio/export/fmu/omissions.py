@@ -9,7 +9,7 @@ from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from model.state_space.wave_drift import DriftForm
+from fowtio_model.state_space.wave_drift import DriftForm
 
 STILL_WATER = "still_water"  # the kind of the alert on what an FMU without waves lacks
 

@@ -16,10 +16,10 @@ from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.trials.bench import TOLERANCE
 from fowtio.export.state_space.check import UNDAMPED, beside_resonances, undamped_frequencies
 from fowtio.report.quantities import channel_phrase, compared_channels
-from model.frequencies import integration_weights
-from model.loads.channels import spectra_by_cause
-from model.loads.fatigue import wohler_exponents
-from model.state_space.excitation import fading
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.channels import spectra_by_cause
+from fowtio_model.loads.fatigue import wohler_exponents
+from fowtio_model.state_space.excitation import fading
 
 _LISTED = 4  # channels in an alert
 

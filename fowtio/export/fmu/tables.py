@@ -8,24 +8,24 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.export.fmu.blade_pitch import BladePitchTable
-from model.conventions import frozen, turn_about_z
-from model.environment.sea import SeaState
-from model.hydro.qtf import QTF
-from model.state_space.hull_drag import HullDrag
-from model.state_space.leg_tables import FailingMoorings
-from model.state_space.line_drag import LineDrag
-from model.state_space.mooring_table import MooringTable
-from model.state_space.wave_drift import DriftForm
-from model.turbine.aero.performance import RotorPerformance
-from model.turbine.control.closed_loop import RotorInWind
-from model.turbine.control.simulation import (
+from fowtio_model.conventions import frozen, turn_about_z
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.state_space.hull_drag import HullDrag
+from fowtio_model.state_space.leg_tables import FailingMoorings
+from fowtio_model.state_space.line_drag import LineDrag
+from fowtio_model.state_space.mooring_table import MooringTable
+from fowtio_model.state_space.wave_drift import DriftForm
+from fowtio_model.turbine.aero.performance import RotorPerformance
+from fowtio_model.turbine.control.closed_loop import RotorInWind
+from fowtio_model.turbine.control.simulation import (
     RotorStep,
     coefficient_table,
     steady_state,
     uniform_grid,
 )
-from model.turbine.control.stopping import RigidBlade, StoppingRotor, continued
-from model.turbine.control.time_step import CoefficientTable, Wake
+from fowtio_model.turbine.control.stopping import RigidBlade, StoppingRotor, continued
+from fowtio_model.turbine.control.time_step import CoefficientTable, Wake
 
 DRIFT_STEP = 0.05  # rad/s, of the table of slow drift
 DRIFT_TOP = 2.5  # rad/s, the highest difference frequency
@@ -269,8 +269,8 @@ class FmuTables:
     sea_noise : NoiseTable
         Third-order drag and sum-frequency forces of the internal sea.
     wind_filter : (k, 3) array
-        Time constants of `model.state_space.wind_filter` at each operating point [s]. The FMU
-        then takes the wind measured at the hub.
+        Time constants of `fowtio_model.state_space.wind_filter` at each operating point [s]. The
+        FMU then takes the wind measured at the hub.
     blade_pitch : BladePitchTable
         If each blade has a pitch of its own.
     """

@@ -14,7 +14,7 @@ from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.turbine.selection import turbine_model
 from fowtio.errors import FowtioError, ModelError
 from fowtio.export.state_space.loops import operates
-from model.turbine.control.tuning import CUT_OUT
+from fowtio_model.turbine.control.tuning import CUT_OUT
 
 # These are in m/s at full scale.
 _CUT_IN = (3.0, 4.0, 5.0)  # the first at which the turbine has an operating point counts

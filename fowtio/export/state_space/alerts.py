@@ -14,10 +14,10 @@ from fowtio.export.state_space.fit import separation
 from fowtio.export.state_space.loops import operates
 from fowtio.export.state_space.model import LinearModel
 from fowtio.report.quantities import channel_phrase, compared_channels
-from model.dynamics.modes import DRIFT
-from model.environment.sea import moments
-from model.state_space.equations import WINDS
-from model.turbine.control.tangent import CONTROLS
+from fowtio_model.dynamics.modes import DRIFT
+from fowtio_model.environment.sea import moments
+from fowtio_model.state_space.equations import WINDS
+from fowtio_model.turbine.control.tangent import CONTROLS
 
 _LISTED = 4  # channels in one alert
 _NEUTRAL = 1e-3 * DRIFT  # 1/s; rounding moves the poles of unrestrained motions this far from zero

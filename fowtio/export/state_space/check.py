@@ -7,11 +7,11 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.lazy import pd
-from model.blocks import Signals
-from model.describe import brief_repr
-from model.frequencies import in_band
-from model.reuse import cached_property
-from model.state_space.sensitivity import SMALL, excited
+from fowtio_model.blocks import Signals
+from fowtio_model.describe import brief_repr
+from fowtio_model.frequencies import in_band
+from fowtio_model.reuse import cached_property
+from fowtio_model.state_space.sensitivity import SMALL, excited
 
 TOLERANCE = 0.02
 # Below this damping ratio, an error of 2e-6 in a natural frequency changes the peak by TOLERANCE.

@@ -48,15 +48,15 @@ from fowtio.progress import Progress, entry_point
 from fowtio.results.checks import operating_point_alerts
 from fowtio.results.study_results import StudyResults, build
 from fowtio.study.study_file import Study
-from model.dynamics.settings import Settings
-from model.loads.channels import ChannelResponse, LinearOutputs, channel_mean, join_outputs
-from model.state_space.cyclic_pitch import with_cyclic_pitch
-from model.state_space.equations import WINDS, LinearEquations
-from model.state_space.moving_base import HULL_LOADS, base_means, per_motion
-from model.state_space.reduction import Reduction
-from model.system.response import Response
-from model.turbine.control.tangent import CONTROLS, SENSED
-from model.turbine.structure.kinematics import BLADE_CHANNELS
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.channels import ChannelResponse, LinearOutputs, channel_mean, join_outputs
+from fowtio_model.state_space.cyclic_pitch import with_cyclic_pitch
+from fowtio_model.state_space.equations import WINDS, LinearEquations
+from fowtio_model.state_space.moving_base import HULL_LOADS, base_means, per_motion
+from fowtio_model.state_space.reduction import Reduction
+from fowtio_model.system.response import Response
+from fowtio_model.turbine.control.tangent import CONTROLS, SENSED
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 
 EXTRA_INPUTS = ("motion", INDIVIDUAL_PITCH)
 """The inputs that a state space has only on request."""

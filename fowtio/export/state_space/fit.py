@@ -19,17 +19,17 @@ from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.export.state_space.loops import with_closed_loop
 from fowtio.progress import log
-from model.dynamics.excitation import Excitation
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
-from model.frequencies import Peak, narrow_peaks
-from model.hydro.coefficients import HydroCoefficients, headings_cover
-from model.loads.channels import ChannelResponse, LinearOutputs, channel_response
-from model.state_space.equations import LinearEquations, fitted_band, solved_equations
-from model.state_space.excitation import WaveForce, wave_loads
-from model.state_space.moving_base import turbine_outputs
-from model.state_space.reduction import Reduction, reduce_equations
-from model.system.response import Response
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.frequencies import Peak, narrow_peaks
+from fowtio_model.hydro.coefficients import HydroCoefficients, headings_cover
+from fowtio_model.loads.channels import ChannelResponse, LinearOutputs, channel_response
+from fowtio_model.state_space.equations import LinearEquations, fitted_band, solved_equations
+from fowtio_model.state_space.excitation import WaveForce, wave_loads
+from fowtio_model.state_space.moving_base import turbine_outputs
+from fowtio_model.state_space.reduction import Reduction, reduce_equations
+from fowtio_model.system.response import Response
 
 
 def fitting_settings(settings: Settings) -> Settings:

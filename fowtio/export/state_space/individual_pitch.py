@@ -8,8 +8,8 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint
-from model.loads.channels import LinearOutputs, join_outputs
-from model.state_space.cyclic_pitch import rotor_moments, turned_axes
+from fowtio_model.loads.channels import LinearOutputs, join_outputs
+from fowtio_model.state_space.cyclic_pitch import rotor_moments, turned_axes
 
 INDIVIDUAL_PITCH = "individual_pitch"
 """The name by which an export is asked for it."""

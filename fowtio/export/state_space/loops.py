@@ -9,11 +9,11 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.export.state_space.individual_pitch import pitch_feedthrough
-from model.blocks import Block, Signals
-from model.dynamics.dofs import reindex
-from model.state_space.equations import LinearEquations
-from model.state_space.reduction import Reduction
-from model.turbine.control.tangent import CONTROLS, MEASURED
+from fowtio_model.blocks import Block, Signals
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.state_space.equations import LinearEquations
+from fowtio_model.state_space.reduction import Reduction
+from fowtio_model.turbine.control.tangent import CONTROLS, MEASURED
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

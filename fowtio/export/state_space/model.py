@@ -15,8 +15,8 @@ from fowtio.alerts import Alert
 from fowtio.errors import ModelError
 from fowtio.export.state_space.check import ResponseCheck
 from fowtio.formats.matlab import write_mat
-from model.blocks import Block
-from model.triangular import TriangularForm
+from fowtio_model.blocks import Block
+from fowtio_model.triangular import TriangularForm
 
 if TYPE_CHECKING:
     import control

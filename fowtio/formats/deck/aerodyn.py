@@ -16,11 +16,11 @@ from fowtio.formats.deck.aerofoils import (
     unsteady_aerofoils,
 )
 from fowtio.formats.openfast.input import InputFile, read_input
-from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.aero.nacelle import NacelleDrag
-from model.turbine.aero.tower import TowerDrag, TowerInfluence
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
+from fowtio_model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aero.nacelle import NacelleDrag
+from fowtio_model.turbine.aero.tower import TowerDrag, TowerInfluence
 
 SOUND_SPEED = 335.0  # m/s
 

@@ -17,9 +17,9 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.aerofoils import POLAR_ANGLES, lag_constants, resampled_polar
 from fowtio.formats.openfast.input import InputFile, InputTable, plain_numbers, tokens
 from fowtio.formats.text import read_lines
-from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
-from model.turbine.aero.unsteady import MINNEMA_PIERCE, UnsteadyAerofoils
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
+from fowtio_model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
+from fowtio_model.turbine.aero.unsteady import MINNEMA_PIERCE, UnsteadyAerofoils
 
 _KEYWORDS = {
     "StallMod": ("STEADY", "BEDDOES"),

@@ -16,9 +16,9 @@ from fowtio.formats.openfast.input import InputFile, input_of_lines, is_comment,
 from fowtio.formats.openfast.syntax import included_lines, usual_form
 from fowtio.formats.recording import take
 from fowtio.formats.text import LARGEST, number
-from model.frequencies import midpoints
-from model.reuse import shared_results
-from model.turbine.aero.unsteady import (
+from fowtio_model.frequencies import midpoints
+from fowtio_model.reuse import shared_results
+from fowtio_model.turbine.aero.unsteady import (
     HGM,
     HGM_VORTEX,
     MINNEMA_PIERCE,

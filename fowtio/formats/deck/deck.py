@@ -37,10 +37,10 @@ from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.openfast.discon import Discon
 from fowtio.formats.openfast.input import InputFile, gives, misplaced, read_input
 from fowtio.formats.recording import recording
-from model.describe import brief_repr
-from model.mooring.system import MooringSystem
-from model.reuse import cached_property
-from model.turbine.aero.aerodynamics import Aerodynamics
+from fowtio_model.describe import brief_repr
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
 
 _REFUSED = {
     "NRotors": ({}, (1,)),

@@ -16,8 +16,8 @@ from fowtio.formats.deck.fast7_input import TranslatedInput
 from fowtio.formats.deck.hydrodyn import HydroDyn, PotentialFile, coefficient_stem
 from fowtio.formats.deck.seastate import DeckSea, deck_sea
 from fowtio.formats.openfast.input import InputFile, read_input
-from model.hydro.bodies import HydroBody
-from model.hydro.strip.members import Members, StripMember
+from fowtio_model.hydro.bodies import HydroBody
+from fowtio_model.hydro.strip.members import Members, StripMember
 
 _WAVE_MODELS = {0: 0, 1: 1, 2: 2, 3: 4, 4: 6}  # WaveMod of OpenFAST by that of FAST v7
 _CUT_OFF = 3.0  # of the peak frequency; FAST v7 ends the JONSWAP spectrum there

@@ -14,9 +14,9 @@ from fowtio.formats.deck.hydrodyn import HydroDyn, PotentialFile
 from fowtio.formats.deck.modules import Modules
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit
-from model.hull.elastic import PotentialBody
-from model.hydro.bodies import superposed
-from model.hydro.coefficients import (
+from fowtio_model.hull.elastic import PotentialBody
+from fowtio_model.hydro.bodies import superposed
+from fowtio_model.hydro.coefficients import (
     EXCITATION_OFF,
     SAME_WATER,
     HydroCoefficients,
@@ -25,7 +25,7 @@ from model.hydro.coefficients import (
     of_members,
     with_members,
 )
-from model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.strip.inertia import inertia_elements
 
 _UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
 

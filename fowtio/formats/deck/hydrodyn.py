@@ -17,10 +17,10 @@ from fowtio.formats.format import Format
 from fowtio.formats.hydro.wamit import companion_file
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file
-from model.conventions import skew
-from model.describe import brief_repr
-from model.hydro.bodies import HydroBody, body_motions, displacement
-from model.hydro.strip.members import Filling, Members
+from fowtio_model.conventions import skew
+from fowtio_model.describe import brief_repr
+from fowtio_model.hydro.bodies import HydroBody, body_motions, displacement
+from fowtio_model.hydro.strip.members import Filling, Members
 
 _REFERENCE_POINT = ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt")
 _COUPLED, _AT_ORIGIN = 1, 2  # NBodyMod: one run of all bodies; one run of each at the origin

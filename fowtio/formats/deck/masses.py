@@ -8,9 +8,9 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.formats.deck.turbine.servodyn import StructuralControl
-from model.dynamics.rigid_body import RigidBody, joined
-from model.turbine.structure.tower import Tower
-from model.turbine.structure.turbine import Rotor, TurbineStructure
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.turbine.structure.tower import Tower
+from fowtio_model.turbine.structure.turbine import Rotor, TurbineStructure
 
 
 def from_origin(

@@ -16,15 +16,15 @@ from fowtio.formats.deck.subdyn import SubDyn
 from fowtio.formats.deck.turbine.elastodyn import ElastoDyn
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.input import read_input
-from model.conventions import weight_stiffness
-from model.describe import brief_repr
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import AttachedMass, ElasticHull
-from model.hydro.strip.drag import drag_members
-from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import ballast_slices, growth_slices
-from model.turbine.structure.turbine import YawBearing
-from model.values import changed
+from fowtio_model.conventions import weight_stiffness
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.hull.elastic import AttachedMass, ElasticHull
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.strip.members import ballast_slices, growth_slices
+from fowtio_model.turbine.structure.turbine import YawBearing
+from fowtio_model.values import changed
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

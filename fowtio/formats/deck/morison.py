@@ -20,9 +20,9 @@ from fowtio.formats.deck.layouts import (
 )
 from fowtio.formats.openfast.input import InputFile, InputTable, unquote
 from fowtio.formats.text import is_number, number
-from model.hydro.strip.members import FaceDrag, Filling, Joint, Members, StripMember
-from model.hydro.strip.shape import MemberShape, between
-from model.reuse import cached_property
+from fowtio_model.hydro.strip.members import FaceDrag, Filling, Joint, Members, StripMember
+from fowtio_model.hydro.strip.shape import MemberShape, between
+from fowtio_model.reuse import cached_property
 
 # Field, column, and the value in versions of HydroDyn without that column
 _COEFFICIENTS = (

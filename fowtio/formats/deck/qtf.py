@@ -19,9 +19,9 @@ from fowtio.formats.hydro.common import choose_bodies, per_body
 from fowtio.formats.hydro.wamit import as_period
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_order
 from fowtio.formats.text import find_file
-from model.hydro.bodies import HydroBody, body_motions, superposed_qtf
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
+from fowtio_model.hydro.bodies import HydroBody, body_motions, superposed_qtf
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
 
 DRIFT_USES = ("full", "newman", "mean", "none")
 SURFACE_DRAG = ("deck", "yes", "no")

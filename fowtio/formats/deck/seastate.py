@@ -15,8 +15,8 @@ from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input
 from fowtio.formats.openfast.wave_files import read_elevation, read_wave_rows
 from fowtio.formats.text import find_file
-from model.environment.current import Current, WavesOnCurrent, current_velocity
-from model.environment.sea import SeaState, default_gamma, regular_wave, seas_of_components
+from fowtio_model.environment.current import Current, WavesOnCurrent, current_velocity
+from fowtio_model.environment.sea import SeaState, default_gamma, regular_wave, seas_of_components
 
 WAVE_MODELS = {
     0: "still water",

@@ -16,10 +16,10 @@ from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
 from fowtio.formats.recording import name_values
 from fowtio.formats.text import is_number, number
-from model.catalogue import MEMBER_CHANNEL
-from model.conventions import rotation
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import (
+from fowtio_model.catalogue import MEMBER_CHANNEL
+from fowtio_model.conventions import rotation
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.hull.elastic import (
     COMPONENTS,
     DEFAULT_MODES,
     AttachedMass,
@@ -27,8 +27,8 @@ from model.hull.elastic import (
     SectionLoad,
     end_loads,
 )
-from model.hull.frame import Beam, BeamFrame, Hinge, beam_axes
-from model.hull.sections import (
+from fowtio_model.hull.frame import Beam, BeamFrame, Hinge, beam_axes
+from fowtio_model.hull.sections import (
     BeamSection,
     box_section,
     cable_section,

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import numpy as np
 
-from model.hull.elastic import ElasticHull
-from model.hull.frame import Beam, beam_axes
-from model.hull.sections import BeamSection
+from fowtio_model.hull.elastic import ElasticHull
+from fowtio_model.hull.frame import Beam, beam_axes
+from fowtio_model.hull.sections import BeamSection
 
 _KINDS = {0: "3", 1: "1c", 2: "1r"}  # MType, by the number of outer dimensions of a section
 _MATERIAL = "PropSetID YoungE ShearG MatDens"
-_DIVISIONS = 2  # elements of a beam, as in `model.sizing.frame`
+_DIVISIONS = 2  # elements of a beam, as in `fowtio_model.sizing.frame`
 _TEXT = """\
 ---------------------- SUBDYN INPUT FILE ---------------------------------------
 {title}

@@ -30,8 +30,8 @@ from fowtio.formats.hydro.common import (
     per_body,
 )
 from fowtio.formats.text import read_lines
-from model.hydro.bodies import HydroBody
-from model.hydro.coefficients import HydroCoefficients, Note
+from fowtio_model.hydro.bodies import HydroBody
+from fowtio_model.hydro.coefficients import HydroCoefficients, Note
 
 Grid = tuple[np.ndarray, np.ndarray]  # headings [deg] and frequencies [rad/s]
 _LIMITS = {"added_mass_zero": "ADDEDMASS_LF", "added_mass_infinite": "ADDEDMASS_HF"}

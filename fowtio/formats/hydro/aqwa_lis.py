@@ -35,10 +35,10 @@ from fowtio.formats.hydro.common import (
     wave_number,
 )
 from fowtio.formats.text import number_at, numbers, read_lines
-from model.conventions import rigid_mass
-from model.hydro.bodies import MATRICES, HydroBody, body_motions
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.contents import ADDITIONAL, HydroContents, PrintedMotions
+from fowtio_model.conventions import rigid_mass
+from fowtio_model.hydro.bodies import MATRICES, HydroBody, body_motions
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.contents import ADDITIONAL, HydroContents, PrintedMotions
 
 _LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"

@@ -38,11 +38,11 @@ from fowtio.formats.hydro.common import (
     without_weight,
 )
 from fowtio.lazy import xr
-from model.conventions import PLATFORM_DOFS
-from model.environment.airy import wavenumber
-from model.hydro.bodies import HydroBody
-from model.hydro.coefficients import HydroCoefficients, Note, tabulated
-from model.hydro.contents import ADDITIONAL, SPRINGS, WEIGHT, HydroContents
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.bodies import HydroBody
+from fowtio_model.hydro.coefficients import HydroCoefficients, Note, tabulated
+from fowtio_model.hydro.contents import ADDITIONAL, SPRINGS, WEIGHT, HydroContents
 
 _FREQUENCY_DIMS = ("omega", "period", "freq", "wavenumber", "wavelength")
 _EXTRA_DIMS = ("water_depth", "rho", "g", "body_name", "forward_speed")

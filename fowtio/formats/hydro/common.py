@@ -16,15 +16,15 @@ from numpy.typing import ArrayLike
 from fowtio.errors import FormatError
 from fowtio.formats.format import SeveralBodies, span
 from fowtio.formats.text import number_table, numbers
-from model.conventions import PLATFORM_DOFS, move_matrix, weight_stiffness
-from model.environment.airy import wavenumber
-from model.hydro import repair as repairs
-from model.hydro.bodies import HydroBody, body_motions, rigid_body
-from model.hydro.checks import scaled
-from model.hydro.coefficients import HydroCoefficients, Note
-from model.hydro.contents import SPRINGS, WEIGHT, HydroContents
-from model.hydro.evidence import rao_errors
-from model.hydro.interpolation import wave_phase
+from fowtio_model.conventions import PLATFORM_DOFS, move_matrix, weight_stiffness
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro import repair as repairs
+from fowtio_model.hydro.bodies import HydroBody, body_motions, rigid_body
+from fowtio_model.hydro.checks import scaled
+from fowtio_model.hydro.coefficients import HydroCoefficients, Note
+from fowtio_model.hydro.contents import SPRINGS, WEIGHT, HydroContents
+from fowtio_model.hydro.evidence import rao_errors
+from fowtio_model.hydro.interpolation import wave_phase
 
 LARGEST = 1e60  # beyond every coefficient; a larger number counts as missing
 _NOT_FINITE = re.compile(r"[-+]?\b(?:nan|inf(?:inity)?)\b|\*{3,}", re.IGNORECASE)

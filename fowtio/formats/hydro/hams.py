@@ -17,8 +17,8 @@ from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import BodyChoice, Weight, describe_hydro, hydro_problems
 from fowtio.formats.hydro.wamit import SUFFIXES, read_wamit
 from fowtio.formats.text import find_file, find_paths, number_at, read_lines
-from model.conventions import STANDARD_GRAVITY
-from model.hydro.coefficients import HydroCoefficients, Note
+from fowtio_model.conventions import STANDARD_GRAVITY
+from fowtio_model.hydro.coefficients import HydroCoefficients, Note
 
 _FREQUENCY_TYPES = dict(
     enumerate(("deep_wavenumber", "wavenumber", "omega", "period", "wavelength"), 1)

@@ -32,8 +32,8 @@ from fowtio.formats.hydro.common import (
     wave_number,
 )
 from fowtio.formats.text import number_at, numbers, read_lines
-from model.hydro.bodies import HydroBody
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.bodies import HydroBody
+from fowtio_model.hydro.coefficients import HydroCoefficients
 
 _UNITS = {"rad/s": lambda w: w, "Hz": lambda f: 2 * np.pi * f, "(s)": lambda t: 2 * np.pi / t}
 _BETA = re.compile(r"beta\s*=\s*([-+\d.EeDd]+)")

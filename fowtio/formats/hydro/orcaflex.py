@@ -32,9 +32,9 @@ from fowtio.formats.hydro.common import (
     wave_number,
 )
 from fowtio.formats.text import number, read_lines
-from model.conventions import STANDARD_GRAVITY, move_force, weight_stiffness
-from model.hydro.bodies import HydroBody
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.conventions import STANDARD_GRAVITY, move_force, weight_stiffness
+from fowtio_model.hydro.bodies import HydroBody
+from fowtio_model.hydro.coefficients import HydroCoefficients
 
 _KILO = 1000.0  # tonnes, kilonewtons
 _MODES = ("Surge", "Sway", "Heave", "Roll", "Pitch", "Yaw")

@@ -24,7 +24,7 @@ from fowtio.formats.hydro.wamit import (
     read_wamit,
 )
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.coefficients import HydroCoefficients
 
 HYDRO_FORMATS: tuple[Format, ...] = (
     HAMS,

@@ -39,11 +39,11 @@ from fowtio.formats.hydro.common import (
     weights_per_body,
 )
 from fowtio.formats.text import find_file, once_per_file, read_lines
-from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, turn_about_z, weight_stiffness
-from model.hydro.bodies import HydroBody, body_motions
-from model.hydro.coefficients import HydroCoefficients, Note, tabulated
-from model.hydro.contents import PrintedMotions
-from model.hydro.repair import magnitude
+from fowtio_model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, turn_about_z, weight_stiffness
+from fowtio_model.hydro.bodies import HydroBody, body_motions
+from fowtio_model.hydro.coefficients import HydroCoefficients, Note, tabulated
+from fowtio_model.hydro.contents import PrintedMotions
+from fowtio_model.hydro.repair import magnitude
 
 SUFFIXES = (".1", ".2", ".3", ".hst")
 FREQUENCIES = ("period", "omega", "hertz", "wavenumber", "deep_wavenumber", "wavelength")

@@ -7,7 +7,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.text import numbers, read_lines
-from model.hydro.contents import ADDITIONAL
+from fowtio_model.hydro.contents import ADDITIONAL
 
 
 def external_matrices(path: Path, centre: np.ndarray) -> dict[str, np.ndarray]:

@@ -45,10 +45,10 @@ from fowtio.formats.hydro.wamit import (
 )
 from fowtio.formats.hydro.wamit_frc import external_matrices
 from fowtio.formats.text import find_file, number_at, read_lines
-from model.conventions import rigid_mass, turn_about_z
-from model.hydro.bodies import HydroBody
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.contents import PrintedMotions
+from fowtio_model.conventions import rigid_mass, turn_about_z
+from fowtio_model.hydro.bodies import HydroBody
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.contents import PrintedMotions
 
 _PERIOD = re.compile(r"Wave period\s*(?:\(sec\))?\s*=\s*(\S+)")
 _SOLVED = re.compile(r"\s+-?\d+\.\d+\s+\d\d:\d\d:\d\d\s")

@@ -15,8 +15,8 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.hydro.wamit import as_period, check_polar, recogniser, wamit_table
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.qtf import QTF
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.qtf import QTF
 
 _NEGLIGIBLE = 1e-4  # of the largest force or moment: what is below is zero by symmetry
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from math import tau
 
 from fowtio.formats.units import split_unit
-from model.reuse import shared_results
+from fowtio_model.reuse import shared_results
 
 
 @dataclass(frozen=True, kw_only=True)

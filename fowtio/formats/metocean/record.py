@@ -31,8 +31,8 @@ from fowtio.formats.metocean.times import is_time, time_columns, times
 from fowtio.formats.tables.cells import CODES, is_code, is_missing, missing_codes
 from fowtio.formats.units import unit_factor
 from fowtio.lazy import pd
-from model.describe import brief_repr
-from model.environment.sea import PERIOD_RATIOS
+from fowtio_model.describe import brief_repr
+from fowtio_model.environment.sea import PERIOD_RATIOS
 
 _PLACE = ("latitude", "longitude", "lat", "lon")
 _PEAK_DIRECTION = re.compile(r"peak|pdir|dp|vped|maximum", re.IGNORECASE)

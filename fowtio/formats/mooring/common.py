@@ -16,7 +16,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import row_tokens
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells, take
-from model.mooring.network import PER_LINE, LineDynamics, MooringSystem
+from fowtio_model.mooring.network import PER_LINE, LineDynamics, MooringSystem
 
 _RULE_WIDTH = 80
 _COUNT = re.compile(r"\s*(\d+)\s+N[A-Za-z]+\b")

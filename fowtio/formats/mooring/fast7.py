@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.common import radial_system
 from fowtio.formats.openfast.input import InputTable, gives, read_input
-from model.mooring.system import MooringSystem
+from fowtio_model.mooring.system import MooringSystem
 
 _COLUMNS = """
 LRadAnch LAngAnch LDpthAnch LRadFair LAngFair LDrftFair LUnstrLen LDiam LMassDen LEAStff LSeabedCD

@@ -18,7 +18,7 @@ from fowtio.formats.mooring.common import radial_system
 from fowtio.formats.openfast.input import is_rule, tokens
 from fowtio.formats.recording import name_values, take
 from fowtio.formats.text import is_number, number, read_lines
-from model.mooring.system import MooringSystem
+from fowtio_model.mooring.system import MooringSystem
 
 _NAMES = (
     *("LEAStiff", "LMassDen", "LDMassDen", "LUnstrLen", "LRadAnch", "LAngAnch", "LDpthAnch"),

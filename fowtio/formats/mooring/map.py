@@ -29,8 +29,8 @@ from fowtio.formats.openfast.input import row_tokens, tokens
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells
 from fowtio.formats.text import is_number, number_at
-from model.conventions import about_axis
-from model.mooring.system import MooringSystem
+from fowtio_model.conventions import about_axis
+from fowtio_model.mooring.system import MooringSystem
 
 _COLUMNS = {
     "line types": "linetype diam massdeninair ea cb cintdamp ca cdn cdt",

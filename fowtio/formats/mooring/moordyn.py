@@ -44,9 +44,9 @@ from fowtio.formats.text import (
     number_at,
     read_lines,
 )
-from model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
-from model.mooring.rope import StrainCurve
-from model.mooring.seabed import Bathymetry
+from fowtio_model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
+from fowtio_model.mooring.rope import StrainCurve
+from fowtio_model.mooring.seabed import Bathymetry
 
 _SECTIONS = {
     "line types": "line types",

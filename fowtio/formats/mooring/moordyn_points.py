@@ -16,9 +16,9 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.mooring.common import MooringFile
 from fowtio.formats.text import number_at
-from model.conventions import about_axis
-from model.mooring.network import BATHYMETRY_TOLERANCE
-from model.mooring.seabed import Bathymetry
+from fowtio_model.conventions import about_axis
+from fowtio_model.mooring.network import BATHYMETRY_TOLERANCE
+from fowtio_model.mooring.seabed import Bathymetry
 
 _KINDS = {
     "fixed": ("fixed", "fix", "anchor"),

@@ -28,7 +28,7 @@ from fowtio.formats.openfast.input import InputFile, tokens
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file_or_beside, is_number, number, read_lines
-from model.turbine.control.controller import (
+from fowtio_model.turbine.control.controller import (
     FLOATING_HIGH_PASS,
     PASS,
     Filter,

@@ -26,7 +26,7 @@ from fowtio.formats.openfast.linearisation import (
     state_dof,
 )
 from fowtio.formats.text import is_number, number, numbers, read_lines
-from model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.state_space import Linearisation
 
 _Signals = tuple[tuple[str, float], ...]  # name and operating point of each signal of a list
 _COUNTS = {

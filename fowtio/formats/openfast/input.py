@@ -35,7 +35,7 @@ from fowtio.formats.text import (
     number,
     numbers,
 )
-from model.reuse import shared_results
+from fowtio_model.reuse import shared_results
 
 TOKEN = re.compile(r'"(?:[^"]|"")*"|\'[^\']*\'|[^\s,]+')
 ROW_TOKEN = re.compile(rf"""(?<!\S)[-+]?\d+,\d+(?:[eEdD][-+]?\d+)?(?!\S)|{TOKEN.pattern}""")

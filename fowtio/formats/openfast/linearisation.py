@@ -17,7 +17,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines, head_text, read_head
 from fowtio.formats.text import fixed_width_table, number, number_table, numbers, read_lines
-from model.turbine.linearisation.state_space import RATE, Linearisation
+from fowtio_model.turbine.linearisation.state_space import RATE, Linearisation
 
 _NUMBERED = re.compile(r"(?P<root>.*)\.(?P<number>\d+)(?P<module>\.[A-Za-z]\w*)?\.lin")
 _COUNTS = {
@@ -231,7 +231,7 @@ def state_dof(name: str) -> str:
     Returns
     -------
     str
-        Name as in `model.conventions`, "" for a state of another module.
+        Name as in `fowtio_model.conventions`, "" for a state of another module.
     """
     match = _DOF_INDEX.search(name)
     if match is None:

@@ -17,7 +17,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_text, span
 from fowtio.formats.text import number_table, numbers, read_lines
-from model.turbine.aero.performance import RotorTable
+from fowtio_model.turbine.aero.performance import RotorTable
 
 _TITLES = {
     "pitch": "pitch angle vector",

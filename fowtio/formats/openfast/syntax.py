@@ -10,7 +10,7 @@ from pathlib import Path
 from fowtio.errors import FormatError
 from fowtio.formats.file_log import note_doubtful
 from fowtio.formats.text import find_file, is_number, missing_file_hint, read_lines
-from model.reuse import shared_results
+from fowtio_model.reuse import shared_results
 
 CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
 _FAST7_BANNER = re.compile(r"-+ FAST (INPUT|PLATFORM|TOWER|INDIVIDUAL BLADE) FILE")

@@ -17,8 +17,8 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.text import read_bytes
-from model.environment.wind_field import WindField
-from model.interpolation import interpolate
+from fowtio_model.environment.wind_field import WindField
+from fowtio_model.interpolation import interpolate
 
 _IDS = {7: False, 8: True}
 _FASTEST = 300.0  # m/s

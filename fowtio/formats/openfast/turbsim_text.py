@@ -11,7 +11,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import read_head
 from fowtio.formats.openfast.input import InputFile, gives, read_input
 from fowtio.formats.text import is_number, number, read_lines
-from model.environment.wind import REFERENCE_SPEED, turbulence_sigma
+from fowtio_model.environment.wind import REFERENCE_SPEED, turbulence_sigma
 
 _WIND_TYPE = re.compile(r"NTM|([123])(ETM|EWM1|EWM50)")
 _WIND_CLASSES = {"1": "I", "2": "II", "3": "III"}

@@ -14,10 +14,10 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import span
 from fowtio.formats.results import read_results
 from fowtio.lazy import xr
-from model.catalogue import channel_index
-from model.conventions import PLATFORM_DOFS
-from model.loads.rao_grid import SolvedRaos, common_frequencies
-from model.names import suggestion
+from fowtio_model.catalogue import channel_index
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.loads.rao_grid import SolvedRaos, common_frequencies
+from fowtio_model.names import suggestion
 
 MOTIONS = tuple(f"Ptfm{dof.title()}" for dof in PLATFORM_DOFS)
 _ROUNDING = 1e-6  # relative; a typed period at the end of the solved range is within it

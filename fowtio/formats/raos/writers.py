@@ -20,8 +20,8 @@ from fowtio.formats.csv_file import write_csv
 from fowtio.formats.hydro.wamit import polar_rows
 from fowtio.formats.raos.table import MOTIONS, CaseRaos, RaoTable
 from fowtio.lazy import pd
-from model.conventions import PLATFORM_DOFS
-from model.loads.rao_grid import motions_of_origin
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.loads.rao_grid import motions_of_origin
 
 Written = tuple[list[Path], list[str]]
 """The files, and notes for the user."""

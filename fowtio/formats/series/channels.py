@@ -11,7 +11,7 @@ from typing import NamedTuple
 from fowtio.errors import FormatError
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit, split_unit
-from model.catalogue import definition
+from fowtio_model.catalogue import definition
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 WIND_Y = "Wind1VelY"

@@ -28,10 +28,10 @@ from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
 from fowtio.formats.series.line_ends import end_tensions
 from fowtio.formats.timeseries import Gap, TimeSeries
 from fowtio.formats.units import channel_unit, froude_factor
-from model.catalogue import Location, located_at
-from model.conventions import PLATFORM_DOFS
-from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
-from model.timeseries.measurement import (
+from fowtio_model.catalogue import Location, located_at
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from fowtio_model.timeseries.measurement import (
     GAP,
     Propagation,
     at_origin,

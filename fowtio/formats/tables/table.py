@@ -26,7 +26,7 @@ from fowtio.formats.tables.layout import (
 )
 from fowtio.formats.tables.sheets import Sheet, is_workbook, text_sheet, workbook_sheets
 from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 _DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+|[^\S\n]?%)?$)", re.MULTILINE)
 _THOUSANDS = re.compile(rf"(?<=\d)[{SPACES}](?=\d{{3}}\b)")

@@ -25,7 +25,7 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.drawing import Drawing
-from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, UNITS
+from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD, UNITS
 
 _CELLS = 70  # along each axis of a record
 

@@ -13,9 +13,9 @@ from scipy.special import ndtri
 
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
 from fowtio.study.load_case_table import MIN_COVERAGE
-from model.conventions import HOURS_PER_YEAR
-from model.environment.metocean.contours import reliability_index
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.environment.metocean.contours import reliability_index
+from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     UNITS,

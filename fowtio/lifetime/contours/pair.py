@@ -11,7 +11,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.metocean.record import Metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, fit_record, record_notes
 from fowtio.progress import log
-from model.environment.metocean.contours import (
+from fowtio_model.environment.metocean.contours import (
     exceedance_probability,
     highest_density_contour,
     iform_contour,

@@ -11,8 +11,8 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import span
 from fowtio.formats.metocean.columns import QUANTITIES
 from fowtio.formats.metocean.record import Metocean
-from model.environment.metocean.joint_distribution import HEIGHT, PERIOD
-from model.environment.sea import PERIOD_RATIOS, peak_period_of
+from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD
+from fowtio_model.environment.sea import PERIOD_RATIOS, peak_period_of
 
 
 def with_peak_periods(record: Metocean) -> tuple[Metocean, list[str]]:

@@ -15,10 +15,10 @@ from fowtio.formats.metocean.record import Metocean, MetoceanReport
 from fowtio.lifetime.contours.fit_checks import fit_alerts, length_alerts
 from fowtio.lifetime.contours.periods import assumed_period_alert, with_peak_periods
 from fowtio.lifetime.site import Site
-from model.conventions import HOURS_PER_YEAR
-from model.environment.metocean.assumed import site_distribution
-from model.environment.metocean.fit import Fit, fit_joint
-from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.environment.metocean.assumed import site_distribution
+from fowtio_model.environment.metocean.fit import Fit, fit_joint
+from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
 
 MIN_SAMPLES = 500
 _UNKNOWN_DEPENDENCE = Alert(

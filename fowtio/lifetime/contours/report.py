@@ -17,7 +17,7 @@ from fowtio.report.document import Bullets, Cover, Document, Figures, Rows, Sect
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import plain
 from fowtio.report.table import Table, number
-from model.environment.metocean.joint_distribution import UNITS, WIND, JointDistribution
+from fowtio_model.environment.metocean.joint_distribution import UNITS, WIND, JointDistribution
 
 
 def contours_document(study: ContourStudy | PairStudy, *, is_written: bool = True) -> Document:

@@ -11,7 +11,7 @@ from fowtio.lifetime.contours.record_fit import RecordFit, measured_variables, s
 from fowtio.lifetime.site import SITE_FILE, Site, load_site
 from fowtio.study.load_case_table import Conditions
 from fowtio.study.schemas.schema import shipped_files
-from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
+from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
 
 _ZERO_CROSSING = "zero_crossing_period"
 

@@ -19,15 +19,15 @@ from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliabi
 from fowtio.lifetime.site import Site
 from fowtio.progress import Progress, entry_point, log
 from fowtio.study.study_file import Study, load
-from model.environment.metocean.assumed import site_distribution
-from model.environment.metocean.contours import iform_surface
-from model.environment.metocean.fit import bootstrap
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.environment.metocean.assumed import site_distribution
+from fowtio_model.environment.metocean.contours import iform_surface
+from fowtio_model.environment.metocean.fit import bootstrap
+from fowtio_model.environment.metocean.joint_distribution import (
     JointDistribution,
     marginal_mean,
     marginal_return_value,
 )
-from model.loads.resultants import BASE_MOMENT
+from fowtio_model.loads.resultants import BASE_MOMENT
 
 REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return period
 

@@ -10,7 +10,7 @@ from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.worst_state import WorstState
 from fowtio.lifetime.isolines import Isoline
 from fowtio.lifetime.site import Site
-from model.describe import brief_repr
+from fowtio_model.describe import brief_repr
 
 
 @dataclass(frozen=True, kw_only=True)

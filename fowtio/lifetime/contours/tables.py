@@ -10,7 +10,7 @@ from fowtio.lifetime.contours.surface import ContourSurface
 from fowtio.lifetime.contours.worst_state import WorstState
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of
-from model.environment.metocean.joint_distribution import UNITS, JointDistribution
+from fowtio_model.environment.metocean.joint_distribution import UNITS, JointDistribution
 
 LABELS = {
     "wind_speed": "Wind speed",

@@ -17,11 +17,11 @@ from fowtio.lifetime.site import Site
 from fowtio.results.checks import all_alerts
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Study
-from model.dynamics.settings import Settings
-from model.environment.metocean.contours import isoline
-from model.environment.sea import SeaState
-from model.loads.resultants import BASE_MOMENT
-from model.loads.statistics import Statistics, stack
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.metocean.contours import isoline
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.loads.resultants import BASE_MOMENT
+from fowtio_model.loads.statistics import Statistics, stack
 
 SHORTEST_PERIOD = 3.0  # s: shorter waves carry no load at the heights that go with them
 

@@ -13,12 +13,12 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.settings import ULS_FACTORS
 from fowtio.report.quantities import LOAD_UNITS
-from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
-from model.loads.fatigue import wohler_exponents
-from model.loads.statistics import ESTIMATES
-from model.mooring.channels import is_tension
-from model.reuse import cached_property
-from model.turbine.structure.kinematics import BLADE_CHANNELS
+from fowtio_model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
+from fowtio_model.loads.fatigue import wohler_exponents
+from fowtio_model.loads.statistics import ESTIMATES
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 
 EXTRAPOLATION_FACTOR = 1.25  # IEC 61400-1, 7.6.2
 

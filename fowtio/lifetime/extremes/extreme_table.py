@@ -12,9 +12,9 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.sections import section_channels
 from fowtio.report.quantities import LOAD_UNITS
-from model.loads.contemporaneous import MAXIMUM, MINIMUM
-from model.loads.resultants import COMPONENTS
-from model.mooring.channels import is_tension
+from fowtio_model.loads.contemporaneous import MAXIMUM, MINIMUM
+from fowtio_model.loads.resultants import COMPONENTS
+from fowtio_model.mooring.channels import is_tension
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

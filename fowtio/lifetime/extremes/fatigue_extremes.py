@@ -12,8 +12,8 @@ from fowtio.lifetime.load_cases import NORMAL, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import section_channels
 from fowtio.lifetime.streaming import Work, solve_rows
-from model.loads.resultants import OFFSET
-from model.mooring.channels import is_tension
+from fowtio_model.loads.resultants import OFFSET
+from fowtio_model.mooring.channels import is_tension
 
 
 def with_loads_at_extremes(

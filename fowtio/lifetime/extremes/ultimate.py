@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_table import LoadTable
-from model.loads.extremes import (
+from fowtio_model.loads.extremes import (
     expected_largest,
     long_term_extreme,
     mean_plus_deviation,

@@ -13,7 +13,7 @@ from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.load_cases import NORMAL
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.load_case_table import LEAP_YEAR_HOURS, MIN_COVERAGE
-from model.conventions import HOURS_PER_YEAR
+from fowtio_model.conventions import HOURS_PER_YEAR
 
 MAX_MISREAD_INTENSITY = 0.01  # any fraction that is read as per cent gives at most this
 MIN_MEAN_INTENSITY = 0.04  # offshore means are 5 % and more; σ in m/s read as per cent is 1 to 3 %

@@ -11,7 +11,7 @@ from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import part_fatigue
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.strength import LineStrength
-from model.loads.lifetime import Damage
+from fowtio_model.loads.lifetime import Damage
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

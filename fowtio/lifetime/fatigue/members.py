@@ -10,9 +10,9 @@ import numpy as np
 from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.report.members import MemberCheck, strength_checks
-from model.hull.stress import POINTS
-from model.loads.lifetime import Damage, lifetime_damage
-from model.loads.sn_curves import sn_curve, thickness_factor
+from fowtio_model.hull.stress import POINTS
+from fowtio_model.loads.lifetime import Damage, lifetime_damage
+from fowtio_model.loads.sn_curves import sn_curve, thickness_factor
 
 MAX_SHOWN_LIFE = 1e6  # years
 STIFFENED_JOINT = 2.0

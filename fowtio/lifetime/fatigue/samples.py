@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.load_cases import dominant_sea
-from model.loads.lifetime import Damage
+from fowtio_model.loads.lifetime import Damage
 
 _SAMPLES = 12
 

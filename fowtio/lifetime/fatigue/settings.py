@@ -15,11 +15,11 @@ from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.settings import MooringSettings, unless_stated
 from fowtio.study.line_strength import require_positive
 from fowtio.study.study_file import DESIGN_BASIS, MAX_OVERSPEED, MAX_STRENGTH, Study
-from model.hull.stress import YIELD_STRENGTH
-from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
-from model.loads.sn_curves import sn_curve
-from model.names import explains_mistakes
-from model.turbine.structure.resonance import REQUIRED_MARGIN
+from fowtio_model.hull.stress import YIELD_STRENGTH
+from fowtio_model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
+from fowtio_model.loads.sn_curves import sn_curve
+from fowtio_model.names import explains_mistakes
+from fowtio_model.turbine.structure.resonance import REQUIRED_MARGIN
 
 # Several times the largest that are built; larger values are in mm or cm and give false passes
 MAX_TOWER_DIAMETER, MAX_WALL = 50.0, 1.0  # m
@@ -78,7 +78,7 @@ class FatigueSettings(MooringSettings):
     method : str
         "rainflow" scales Dirlik's ranges to the counted DEL of each load case; with the
         `Settings.del_method` "dirlik" it is Dirlik's method. The methods of
-        `model.loads.fatigue.range_distribution` take harmonics as Gaussian.
+        `fowtio_model.loads.fatigue.range_distribution` take harmonics as Gaussian.
     tolerance : float
         Bound of the relative error of the lifetime DELs of a hindcast or a long table, whose rows
         are interpolated; 0 solves every row.

@@ -15,9 +15,9 @@ from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import tower_resultants
-from model.catalogue import STEEL_EXPONENT
-from model.conventions import even_angles
-from model.loads.fatigue import (
+from fowtio_model.catalogue import STEEL_EXPONENT
+from fowtio_model.conventions import even_angles
+from fowtio_model.loads.fatigue import (
     RAINFLOW,
     TubeSection,
     bending_directions,
@@ -25,9 +25,9 @@ from model.loads.fatigue import (
     moments_around,
     range_distribution,
 )
-from model.loads.lifetime import Damage, lifetime_damage
-from model.loads.resultants import BASE_MOMENT, directional_factors
-from model.loads.sn_curves import (
+from fowtio_model.loads.lifetime import Damage, lifetime_damage
+from fowtio_model.loads.resultants import BASE_MOMENT, directional_factors
+from fowtio_model.loads.sn_curves import (
     INHERENT_MISALIGNMENT,
     MISALIGNMENT,
     SNCurve,
@@ -36,7 +36,7 @@ from model.loads.sn_curves import (
     thickness_factor,
     weld_concentration,
 )
-from model.loads.tower_profile import (
+from fowtio_model.loads.tower_profile import (
     equal_tube,
     equivalent_stress,
     evaluated_stations,
@@ -44,8 +44,8 @@ from model.loads.tower_profile import (
     largest_moments,
     yield_strength,
 )
-from model.turbine.structure.tower import Tower
-from model.turbine.structure.tube import material_of
+from fowtio_model.turbine.structure.tower import Tower
+from fowtio_model.turbine.structure.tube import material_of
 
 MATERIAL_FACTOR = 1.1  # IEC 61400-1, 7.6.2
 _STUB = 0.2  # of the height of the top; a shorter tower on one in SubDyn only carries the nacelle

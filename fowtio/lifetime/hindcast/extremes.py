@@ -15,21 +15,21 @@ from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.site import Site
-from model.environment.metocean.assumed import site_distribution
-from model.environment.metocean.contours import highest_sea
-from model.environment.metocean.fit import fit_joint
-from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
-from model.environment.sea import shortest_period
-from model.loads.extremes import (
+from fowtio_model.environment.metocean.assumed import site_distribution
+from fowtio_model.environment.metocean.contours import highest_sea
+from fowtio_model.environment.metocean.fit import fit_joint
+from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
+from fowtio_model.environment.sea import shortest_period
+from fowtio_model.loads.extremes import (
     exceedance,
     long_term_extreme,
     nonlinear_amplitude,
     short_term_fractile,
 )
-from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.loads.short_term import equivalent_std
-from model.loads.statistics import Statistics
-from model.mooring.channels import upper_tensions
+from fowtio_model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from fowtio_model.loads.short_term import equivalent_std
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.mooring.channels import upper_tensions
 
 MAX_FITTED = 20_000  # rows; hours are correlated over a day, so every tenth holds the information
 _SEVERE = 2000  # rows that give a lower bound of a long-term extreme

@@ -24,15 +24,15 @@ from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.lifetime.load_cases import signed_angle
 from fowtio.lifetime.site import Site
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
-from model.conventions import HOURS_PER_YEAR
-from model.describe import brief_repr
-from model.environment.current import Current
-from model.environment.metocean.assumed import WIND_SEA_PERIOD, paired_wind
-from model.environment.metocean.contours import wind_factor
-from model.environment.metocean.joint_distribution import PERIOD, WIND, variable_from_normal
-from model.environment.sea import SeaState
-from model.reuse import cached_property
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.describe import brief_repr
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.metocean.assumed import WIND_SEA_PERIOD, paired_wind
+from fowtio_model.environment.metocean.contours import wind_factor
+from fowtio_model.environment.metocean.joint_distribution import PERIOD, WIND, variable_from_normal
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out
 MAX_INCOMPLETE = 0.05  # of the time; more can bias the statistics, since buoys fail in storms

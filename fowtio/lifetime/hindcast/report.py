@@ -13,7 +13,7 @@ from fowtio.report.chart import HALF, PALE, Chart, Curve, Panel, bars, line_styl
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import ROW, Table, columns, table_of
-from model.conventions import HOURS_PER_YEAR
+from fowtio_model.conventions import HOURS_PER_YEAR
 
 _MAX_MONTHS = 24  # a longer record is listed by year
 

@@ -26,10 +26,10 @@ from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.progress import log, prefixed
 from fowtio.results.checks import table_alerts
 from fowtio.study.study_file import DesignLimits
-from model.conventions import HOURS_PER_YEAR
-from model.describe import brief_repr
-from model.loads.resultants import HEEL, NACELLE_ACCELERATION
-from model.loads.short_term import time_above, vector_parameters
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.describe import brief_repr
+from fowtio_model.loads.resultants import HEEL, NACELLE_ACCELERATION
+from fowtio_model.loads.short_term import time_above, vector_parameters
 
 _GOVERNING, _PASSES = 3, 2  # rows that are solved for each long-term extreme, and how often
 

@@ -11,10 +11,10 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.site import Site
-from model.describe import brief_repr
-from model.environment.current import Current, current_velocity
-from model.environment.sea import SeaState, equivalent_sea
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.describe import brief_repr
+from fowtio_model.environment.current import Current, current_velocity
+from fowtio_model.environment.sea import SeaState, equivalent_sea
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 _APART = 4.0  # standard deviations between an operating turbine and one at rest
 

@@ -20,7 +20,7 @@ from fowtio.lifetime.streaming import Row, Work, solve_rows
 from fowtio.progress import prefixed
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.results.checks import table_alerts
-from model.dynamics.settings import Settings
+from fowtio_model.dynamics.settings import Settings
 
 MAX_SOLVED_POINTS, MAX_SOLVED_ROWS = 500, 5000  # a table with more of either is interpolated
 _NEGLIGIBLE = 1e-3  # of the largest DEL of the same unit; such a channel is rounding error

@@ -22,7 +22,7 @@ from fowtio.lifetime.load_cases import WIND_BIN
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.streaming import Row
 from fowtio.progress import log, prefixed
-from model.environment.metocean.selection import (
+from fowtio_model.environment.metocean.selection import (
     calibrated_weights,
     estimated_sum,
     minimax_sizes,

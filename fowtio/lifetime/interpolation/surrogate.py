@@ -20,11 +20,11 @@ import numpy as np
 from fowtio.lifetime.interpolation.population import Population
 from fowtio.lifetime.response_to_seas import EDGES, HEADINGS, ORDERS
 from fowtio.lifetime.streaming import Row
-from model.catalogue import Location, definition, located_at
-from model.conventions import unit_vector
-from model.environment.metocean.kriging import fit_kriging
-from model.environment.sea import jonswap_spectra
-from model.loads.resultants import (
+from fowtio_model.catalogue import Location, definition, located_at
+from fowtio_model.conventions import unit_vector
+from fowtio_model.environment.metocean.kriging import fit_kriging
+from fowtio_model.environment.sea import jonswap_spectra
+from fowtio_model.loads.resultants import (
     COMPONENTS,
     NACELLE_ACCELERATION,
     OFFSET,
@@ -32,7 +32,7 @@ from model.loads.resultants import (
     projection_names,
     vectors_among,
 )
-from model.loads.statistics import stack
+from fowtio_model.loads.statistics import stack
 
 RANK = 8  # principal components of the squared RAOs of a channel
 _CHUNK = 8192  # rows at a time

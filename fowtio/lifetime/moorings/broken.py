@@ -24,14 +24,14 @@ from fowtio.lifetime.load_cases import signed_angle, within_turbine_data
 from fowtio.lifetime.moorings.line_loads import MooringExtremes, MooringLoads, mooring_loads
 from fowtio.progress import prefixed
 from fowtio.results.checks import all_alerts
-from model.conventions import attitude
-from model.dynamics.equilibrium import FreeDrift
-from model.dynamics.settings import Settings
-from model.environment.current import Current
-from model.hydro.coefficients import headings_cover
-from model.mooring.network import loaded_fairleads, subsystem
-from model.mooring.system import mooring_state
-from model.sizing.broken_line import line_failures, rest_position, seen_from, steady_load
+from fowtio_model.conventions import attitude
+from fowtio_model.dynamics.equilibrium import FreeDrift
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.current import Current
+from fowtio_model.hydro.coefficients import headings_cover
+from fowtio_model.mooring.network import loaded_fairleads, subsystem
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.sizing.broken_line import line_failures, rest_position, seen_from, steady_load
 
 # The mean yaw in the moved axes turns the thrust. Soft moorings amplify this: 1° moves OC4 by 7 %.
 YAW_TOLERANCE, MAX_YAW = np.radians([0.1, 2.0])  # sought, and accepted after MAX_TURNS

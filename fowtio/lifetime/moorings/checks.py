@@ -14,10 +14,10 @@ from fowtio.lifetime.moorings.broken import BrokenLine
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.lifetime.moorings.strength import LineStrength
-from model.describe import brief_repr
-from model.mooring.system import MooringSystem
-from model.reuse import cached_property
-from model.sizing.anchors import UPLIFT_TOLERANCE
+from fowtio_model.describe import brief_repr
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.anchors import UPLIFT_TOLERANCE
 
 INTACT = "intact"
 

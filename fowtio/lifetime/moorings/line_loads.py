@@ -9,25 +9,25 @@ import numpy as np
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.lifetime.load_cases import signed_angle
-from model.catalogue import Location, definition, located_at
-from model.conventions import attitude
-from model.describe import brief_repr
-from model.dynamics.force import ConstantMatrices
-from model.loads.extremes import peak_factor
-from model.loads.fatigue import stress_moments
-from model.loads.line_tension import STATIONS, tension_along
-from model.loads.resultants import OFFSET
-from model.loads.statistics import Statistics
-from model.mooring.dynamic import nonlinear_variance_factor
-from model.mooring.system import (
+from fowtio_model.catalogue import Location, definition, located_at
+from fowtio_model.conventions import attitude
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.loads.extremes import peak_factor
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.line_tension import STATIONS, tension_along
+from fowtio_model.loads.resultants import OFFSET
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.mooring.dynamic import nonlinear_variance_factor
+from fowtio_model.mooring.system import (
     MooringState,
     MooringSystem,
     line_profiles,
     mooring_state,
     uplift_angles,
 )
-from model.sizing.broken_line import steady_load
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.sizing.broken_line import steady_load
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 _TINY = 1e-30  # a spectral moment of a constant tension
 _CIRCLE = np.exp(1j * np.linspace(0, 2 * np.pi, 73))

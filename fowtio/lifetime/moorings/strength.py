@@ -11,10 +11,10 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.study.line_strength import LineSpecification
-from model.loads.line_components import COMPONENTS, ROPES, fatigue_curve, likely_component
-from model.loads.sn_curves import MEGAPASCAL, SNCurve, tension_curve
-from model.mooring.connections import power_cables
-from model.mooring.system import MooringSystem
+from fowtio_model.loads.line_components import COMPONENTS, ROPES, fatigue_curve, likely_component
+from fowtio_model.loads.sn_curves import MEGAPASCAL, SNCurve, tension_curve
+from fowtio_model.mooring.connections import power_cables
+from fowtio_model.mooring.system import MooringSystem
 
 _SAME_DIAMETER = 1.03  # the masses of equal lines differ by up to 6 % between makers
 _BEST_GRADE = 1.35  # the MBL of the strongest steel over the assumed one, with a margin

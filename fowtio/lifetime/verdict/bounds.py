@@ -18,10 +18,10 @@ from fowtio.lifetime.moorings.strength import LineStrength
 from fowtio.lifetime.sections import tower_resultants
 from fowtio.lifetime.verdict.deficits import DEFICITS, Deficit
 from fowtio.results.checks.results import shutdown_speed
-from model.catalogue import Location, definition
-from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT, components
-from model.loads.statistics import Statistics
-from model.mooring.system import tension_names
+from fowtio_model.catalogue import Location, definition
+from fowtio_model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT, components
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.mooring.system import tension_names
 
 TOWER_STRESS, LINE_TENSION, AIR_GAP = "Tower stress", "Line tension", "Air gap"
 OVERSPEED, ROTOR_SPEED = "Overspeed", "RotSpeed"

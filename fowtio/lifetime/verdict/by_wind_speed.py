@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.lifetime.load_cases import WIND_BIN, produces_power
 from fowtio.lifetime.load_table import LoadTable
-from model.describe import brief_repr
+from fowtio_model.describe import brief_repr
 
 _CLOSEST = 0.4  # m/s; closer wind speeds are those of a record, and not of bins
 _POWER = "GenPwr"

@@ -40,10 +40,16 @@ from fowtio.lifetime.verdict.stability import why_unchecked
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
 from fowtio.results.report.members import MemberCheck
-from model.loads.lifetime import Damage
-from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT
-from model.loads.sn_curves import SNCurve
-from model.sizing.anchors import UPLIFT_TOLERANCE
+from fowtio_model.loads.lifetime import Damage
+from fowtio_model.loads.resultants import (
+    BASE_MOMENT,
+    HEEL,
+    NACELLE_ACCELERATION,
+    OFFSET,
+    TOP_MOMENT,
+)
+from fowtio_model.loads.sn_curves import SNCurve
+from fowtio_model.sizing.anchors import UPLIFT_TOLERANCE
 
 NO_LIMIT = "no limit"
 NOT_CHECKED = "not checked"

@@ -18,13 +18,13 @@ from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.design_physics import FIRST_TOWER_MODES, has_slow_drift, locked
-from model.catalogue import Location, definition
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.settings import Settings
-from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.mooring.channels import is_tension
-from model.sizing.floater import has_tendons
-from model.turbine.structure.kinematics import ACCELERATIONS
+from fowtio_model.catalogue import Location, definition
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.sizing.floater import has_tendons
+from fowtio_model.turbine.structure.kinematics import ACCELERATIONS
 
 CORRECTION, OPENFAST = "NonlinearRecords true", "fowtio openfast"
 MINOR_DAMAGE = 0.1  # share of a damage that load cases with a deficit may have

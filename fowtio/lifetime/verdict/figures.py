@@ -38,9 +38,9 @@ from fowtio.report.quantities import channel_label, display_unit
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import tower_moments
-from model.loads.resultants import BASE_MOMENT
-from model.mooring.channels import upper_tensions
-from model.sizing.stability import IntactStability
+from fowtio_model.loads.resultants import BASE_MOMENT
+from fowtio_model.mooring.channels import upper_tensions
+from fowtio_model.sizing.stability import IntactStability
 
 _WIND_SPEED = "Wind speed at the hub [m/s]"
 _HEIGHT = "Height above still water [m]"

@@ -44,9 +44,9 @@ from fowtio.results.inputs import provenance_of
 from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
 from fowtio.results.tables import assumptions, method_assumptions, settings_table, tower_moments
 from fowtio.study.design_physics import ADDED
-from model.loads.resultants import BASE_MOMENT
-from model.loads.statistics import ESTIMATES, STATISTIC_KEYS
-from model.mooring.channels import is_tension
+from fowtio_model.loads.resultants import BASE_MOMENT
+from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS
+from fowtio_model.mooring.channels import is_tension
 
 _LIMITS = (
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"

@@ -34,16 +34,16 @@ from fowtio.lifetime.verdict.deficits import LowerBounds, lower_bounds
 from fowtio.lifetime.verdict.stability import floater_stability
 from fowtio.lifetime.verdict.walls import least_walls
 from fowtio.report.quantities import LOAD_UNITS
-from model.conventions import even_angles
-from model.describe import brief_repr
-from model.loads.fatigue import SECONDS_PER_YEAR, TubeSection
-from model.loads.lifetime import Damage
-from model.loads.markov import MarkovMatrix, markov_matrix
-from model.loads.resultants import components, section_moments
-from model.loads.sn_curves import SNCurve, sn_curve
-from model.reuse import cached_property
-from model.sizing.stability import IntactStability
-from model.sizing.walls import WallCheck
+from fowtio_model.conventions import even_angles
+from fowtio_model.describe import brief_repr
+from fowtio_model.loads.fatigue import SECONDS_PER_YEAR, TubeSection
+from fowtio_model.loads.lifetime import Damage
+from fowtio_model.loads.markov import MarkovMatrix, markov_matrix
+from fowtio_model.loads.resultants import components, section_moments
+from fowtio_model.loads.sn_curves import SNCurve, sn_curve
+from fowtio_model.reuse import cached_property
+from fowtio_model.sizing.stability import IntactStability
+from fowtio_model.sizing.walls import WallCheck
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

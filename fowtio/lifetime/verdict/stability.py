@@ -17,13 +17,13 @@ from fowtio.lifetime.design_cases import pitched_rotor
 from fowtio.lifetime.hull import designed_hull
 from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
-from model.loads.resultants import HEEL
-from model.mooring.system import line_pull, mooring_state
-from model.sizing.floater import has_tendons
-from model.sizing.hull import Hull
-from model.sizing.stability import IntactStability, intact_stability
-from model.sizing.tanks import DENSEST_WATER, Ballast
-from model.turbine.structure.total_mass import tower_and_top_mass
+from fowtio_model.loads.resultants import HEEL
+from fowtio_model.mooring.system import line_pull, mooring_state
+from fowtio_model.sizing.floater import has_tendons
+from fowtio_model.sizing.hull import Hull
+from fowtio_model.sizing.stability import IntactStability, intact_stability
+from fowtio_model.sizing.tanks import DENSEST_WATER, Ballast
+from fowtio_model.turbine.structure.total_mass import tower_and_top_mass
 
 
 def why_unchecked(model: Model) -> str:

@@ -58,11 +58,11 @@ from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import with_design_physics
 from fowtio.study.load_case_table import LoadCases
 from fowtio.study.study_file import Study
-from model.dynamics.settings import Settings
-from model.loads.fatigue import RAINFLOW, TubeSection
-from model.loads.tower_profile import equal_tube, inner_sections
-from model.reuse import cached_property
-from model.turbine.structure.tube import STEEL_MODULUS, TOWER_DENSITY
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.loads.fatigue import RAINFLOW, TubeSection
+from fowtio_model.loads.tower_profile import equal_tube, inner_sections
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.structure.tube import STEEL_MODULUS, TOWER_DENSITY
 
 
 class FatigueStudy(LifetimeLoads):

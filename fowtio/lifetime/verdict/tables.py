@@ -35,10 +35,10 @@ from fowtio.report.quantities import (
 )
 from fowtio.report.table import ROW, Leading, Table, columns, table_of, transposed
 from fowtio.results.corrections import corrected_subject, correction_sentence
-from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
-from model.environment.metocean.contours import highest_sea
-from model.environment.metocean.joint_distribution import WIND, marginal_mean
-from model.loads.resultants import BASE_MOMENT
+from fowtio_model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
+from fowtio_model.environment.metocean.contours import highest_sea
+from fowtio_model.environment.metocean.joint_distribution import WIND, marginal_mean
+from fowtio_model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 

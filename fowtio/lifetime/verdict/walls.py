@@ -5,8 +5,8 @@ from __future__ import annotations
 from fowtio.analysis.model import Model
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.hull import designed_hull
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.walls import WallCheck, wall_checks
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.walls import WallCheck, wall_checks
 
 
 def least_walls(model: Model, settings: FatigueSettings) -> list[WallCheck]:

@@ -27,12 +27,12 @@ from fowtio.formats.openfast.input import InputFile, input_of_lines, read_input
 from fowtio.formats.text import number, read_text
 from fowtio.openfast.forms import FORMS, form
 from fowtio.openfast.input_files import MAIN, STRUCTURAL_CHANNELS
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hydro.strip.members import ballast_slices
-from model.mooring.network import loaded_fairleads
-from model.mooring.system import mooring_state
-from model.turbine.linearisation.finite_steps import MAP_STEP
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.hydro.strip.members import ballast_slices
+from fowtio_model.mooring.network import loaded_fairleads
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.linearisation.finite_steps import MAP_STEP
 
 ED, AERO, INFLOW, SERVO, HYDRO, SEA = (
     f"{module}.dat" for module in ("ED", "Aero", "Inflow", "Servo", "Hydro", "SeaSt")

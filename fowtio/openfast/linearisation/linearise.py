@@ -41,7 +41,7 @@ from fowtio.study.folder import DECK_INPUTS, LINEARISED_STUDY
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
-from model.environment.sea import SeaState
+from fowtio_model.environment.sea import SeaState
 
 SYSTEMS = ("whole", "turbine", "clamped")
 _FILES = "main.*[0-9].lin"  # without the files of single modules

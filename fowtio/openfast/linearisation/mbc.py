@@ -19,12 +19,12 @@ from fowtio.report.quantities import dof_label
 from fowtio.results.report.campbell import Campbell, condition_label, tracked
 from fowtio.study.turbine.lin_deck import deck_second_order
 from fowtio.study.turbine.lin_files import IDLING, WIND_TOLERANCE, has_euler_angles, have_same_speed
-from model.describe import brief_repr
-from model.turbine.linearisation import mbc as transformation
-from model.turbine.linearisation.load_inputs import LoadInputs
-from model.turbine.linearisation.modes import STANDSTILL, NamedModes, state_space_modes
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.turbine import SecondOrder, in_model_axes, second_order
+from fowtio_model.describe import brief_repr
+from fowtio_model.turbine.linearisation import mbc as transformation
+from fowtio_model.turbine.linearisation.load_inputs import LoadInputs
+from fowtio_model.turbine.linearisation.modes import STANDSTILL, NamedModes, state_space_modes
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.turbine import SecondOrder, in_model_axes, second_order
 
 _MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
 _MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square

@@ -22,12 +22,12 @@ from fowtio.formats.series.read import read_timeseries
 from fowtio.openfast.input_files import MAIN, MOTIONS
 from fowtio.openfast.linearisation.inputs import AERO, ED, HYDRO, NEGLIGIBLE, NEVER, SERVO, RunInput
 from fowtio.openfast.runs import run_program
-from model.conventions import PLATFORM_DOFS, point_motion
-from model.describe import quantity
-from model.dynamics.force import ConstantMatrices, widen
-from model.system.assemble import all_parts
-from model.turbine.aero.performance import rotor_derivatives
-from model.turbine.structure.contributions import mooring_contribution, turbine_contribution
+from fowtio_model.conventions import PLATFORM_DOFS, point_motion
+from fowtio_model.describe import quantity
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.system.assemble import all_parts
+from fowtio_model.turbine.aero.performance import rotor_derivatives
+from fowtio_model.turbine.structure.contributions import mooring_contribution, turbine_contribution
 
 RPM = np.pi / 30
 MAX_ITERATIONS = 8

@@ -32,8 +32,8 @@ from fowtio.results.checks.inputs import input_alerts
 from fowtio.results.checks.registry import run_checks
 from fowtio.results.checks.results import require_stable
 from fowtio.study.building.source import source_of
-from model.dynamics.settings import Settings
-from model.reuse import shared_results
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.reuse import shared_results
 
 __all__ = [
     "all_alerts",

@@ -19,17 +19,17 @@ from fowtio.analysis.wind import shear_exponent
 from fowtio.report.quantities import channel_phrase
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.excitation import wave_headings
-from model.dynamics.settings import Settings
-from model.environment.current import current_velocity
-from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
-from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
-from model.hydro.drag.elements import steady_drag
-from model.hydro.interpolation import within_headings
-from model.loads.statistics import CONSTANT_AMPLITUDE
-from model.turbine.aero.performance import RotorTable
-from model.turbine.control.schedule import RotorSchedule
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.excitation import wave_headings
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.current import current_velocity
+from fowtio_model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
+from fowtio_model.hydro.coefficients import excitation_at, excitation_error, headings_cover
+from fowtio_model.hydro.drag.elements import steady_drag
+from fowtio_model.hydro.interpolation import within_headings
+from fowtio_model.loads.statistics import CONSTANT_AMPLITUDE
+from fowtio_model.turbine.aero.performance import RotorTable
+from fowtio_model.turbine.control.schedule import RotorSchedule
 
 
 @check("input", "constants", "Check WtrDens, AirDens and Gravity. OpenFAST's files use SI units.")

@@ -13,15 +13,15 @@ from fowtio.report.quantities import dof_label
 from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.dynamics.equilibrium import static_terms
-from model.dynamics.modes import leading_dof
-from model.mooring.network import at_water_level
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.system.limit_cycle import limit_amplitude
-from model.turbine.control.response import THRUST
-from model.turbine.structure.kinematics import ROTOR_DOFS
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.dynamics.equilibrium import static_terms
+from fowtio_model.dynamics.modes import leading_dof
+from fowtio_model.mooring.network import at_water_level
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.system.limit_cycle import limit_amplitude
+from fowtio_model.turbine.control.response import THRUST
+from fowtio_model.turbine.structure.kinematics import ROTOR_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 STALL_REMEDY = (
     "Stalled blades drive this mode, and the steady polars of a parked or idling rotor can "

@@ -14,7 +14,7 @@ from fowtio.results.checks.inputs import entry_alerts
 from fowtio.results.checks.registry import run_checks
 from fowtio.results.checks.results import slack_lines
 from fowtio.study.building.source import source_of_farm
-from model.dynamics.settings import Settings
+from fowtio_model.dynamics.settings import Settings
 
 _OF_MOORINGS = ("anchors", "mooring_depth", "constants", "fairleads", "line_properties")
 _AT_POINT = ("mooring_lines", "mooring_buoy", "line_current", "bathymetry")

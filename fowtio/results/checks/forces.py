@@ -14,11 +14,11 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN
-from model.dynamics.equilibrium import static_terms
-from model.dynamics.force import ConstantMatrices, LinearisedForce, overrides
-from model.loads.tower_forces import tower_forces
-from model.system.assemble import natural_modes
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.dynamics.equilibrium import static_terms
+from fowtio_model.dynamics.force import ConstantMatrices, LinearisedForce, overrides
+from fowtio_model.loads.tower_forces import tower_forces
+from fowtio_model.system.assemble import natural_modes
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 _TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 %
 _MODAL_RTOL = 0.1  # of the forces on the tower modes

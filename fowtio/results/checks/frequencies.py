@@ -16,13 +16,13 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import channel_phrase, compared_channels
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN, has_drag
-from model.catalogue import design_channels
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState, moments, wave_spectrum
-from model.frequencies import integration_weights
-from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
-from model.system.undamped import SEA_STATE
+from fowtio_model.catalogue import design_channels
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState, moments, wave_spectrum
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from fowtio_model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale

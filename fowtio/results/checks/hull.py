@@ -16,17 +16,22 @@ from fowtio.formats.deck.morison import reversed_tapers
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import undiffracted_strips
-from model.conventions import PLATFORM_DOFS
-from model.environment.airy import wavenumber
-from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
-from model.hydro.evidence import added_mass_height, is_submerged
-from model.hydro.morison import diffraction_coefficient
-from model.hydro.radiation import radiation_consistency
-from model.hydro.strip.shape import buoyancy
-from model.loads.channels import channel_response, spectra_by_cause
-from model.loads.fatigue import single_moment_del, wohler_exponents
-from model.loads.resultants import BASE_MOMENT, COMPONENTS
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.checks import (
+    asymmetry,
+    haskind_ratio,
+    minimum_eigenvalue,
+    surge_force_ratio,
+)
+from fowtio_model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from fowtio_model.hydro.evidence import added_mass_height, is_submerged
+from fowtio_model.hydro.morison import diffraction_coefficient
+from fowtio_model.hydro.radiation import radiation_consistency
+from fowtio_model.hydro.strip.shape import buoyancy
+from fowtio_model.loads.channels import channel_response, spectra_by_cause
+from fowtio_model.loads.fatigue import single_moment_del, wohler_exponents
+from fowtio_model.loads.resultants import BASE_MOMENT, COMPONENTS
 
 _UNUSABLE_DEPTH = 0.25  # relative error of the wave numbers
 _RECOMPUTE = "Compute the coefficients for the depth of the model."

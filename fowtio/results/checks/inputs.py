@@ -11,7 +11,7 @@ from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind, turb
 from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
 from fowtio.study.building.source import Source, source_of
-from model.turbine.structure.blade import BLADE_MODES
+from fowtio_model.turbine.structure.blade import BLADE_MODES
 
 _WARNINGS = {  # by state: code, start of the message, remedy
     NOT_MODELLED: (

@@ -9,7 +9,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.corrections import corrected_subject
-from model.mooring.channels import is_tension
+from fowtio_model.mooring.channels import is_tension
 
 _SIMULATE = "Simulate the load case with fowtio openfast."
 _CORRECT = "fowtio run and fowtio loads correct this, unless NonlinearRecords is false."

@@ -15,16 +15,16 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
 from fowtio.report.quantities import channel_phrase, compared_channels
 from fowtio.results.checks.registry import Finding, check
-from model.catalogue import design_channels
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.environment.sea import moments, wave_spectrum
-from model.frequencies import integration_weights
-from model.hydro.coefficients import excitation_at, extrapolation_error
-from model.hydro.qtf import QTF
-from model.hydro.scales import largest_of_kind
-from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
-from model.loads.resultants import COMPONENTS, OFFSET
+from fowtio_model.catalogue import design_channels
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.environment.sea import moments, wave_spectrum
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.hydro.coefficients import excitation_at, extrapolation_error
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.hydro.scales import largest_of_kind
+from fowtio_model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from fowtio_model.loads.resultants import COMPONENTS, OFFSET
 
 _EXTEND = "Compute the coefficients for these frequencies too."
 _EXTEND_QTF = "Extend the file, and check that its first columns are periods in seconds."

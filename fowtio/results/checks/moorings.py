@@ -13,9 +13,9 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.mooring.connections import power_cables
-from model.mooring.spans import omitted_tension, solve_spans
-from model.mooring.system import (
+from fowtio_model.mooring.connections import power_cables
+from fowtio_model.mooring.spans import omitted_tension, solve_spans
+from fowtio_model.mooring.system import (
     MooringState,
     MooringSystem,
     line_profiles,

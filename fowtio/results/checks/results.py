@@ -21,18 +21,18 @@ from fowtio.results.checks.equilibrium import (
 from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
-from model.conventions import dof_unit
-from model.hydro.drag.forces import MorisonDrag
-from model.loads.channels import channel_transfer
-from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
-from model.loads.fatigue import stress_moments
-from model.loads.point_channels import air_gap_outputs
-from model.loads.statistics import Statistics
-from model.mooring.channels import upper_tensions
-from model.mooring.system import MooringSystem
-from model.system.closed_loop import PASS_TOLERANCE
-from model.system.limit_cycle import drag_damping_ratio
-from model.system.response import Response
+from fowtio_model.conventions import dof_unit
+from fowtio_model.hydro.drag.forces import MorisonDrag
+from fowtio_model.loads.channels import channel_transfer
+from fowtio_model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.point_channels import air_gap_outputs
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.mooring.channels import upper_tensions
+from fowtio_model.mooring.system import MooringSystem
+from fowtio_model.system.closed_loop import PASS_TOLERANCE
+from fowtio_model.system.limit_cycle import drag_damping_ratio
+from fowtio_model.system.response import Response
 
 DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives

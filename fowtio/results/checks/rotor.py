@@ -18,10 +18,10 @@ from fowtio.results.checks.registry import Finding, check, run_checks
 from fowtio.study.building.source import source_of
 from fowtio.study.operability import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
-from model.catalogue import design_channels
-from model.turbine.control.controller import RotorController
-from model.turbine.control.fixed_speed import FixedSpeed
-from model.turbine.structure.resonance import REQUIRED_MARGIN
+from fowtio_model.catalogue import design_channels
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.control.fixed_speed import FixedSpeed
+from fowtio_model.turbine.structure.resonance import REQUIRED_MARGIN
 
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
 _STALLED = 0.05  # of the time; this limit was chosen from the scorecard

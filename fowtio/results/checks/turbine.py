@@ -10,8 +10,8 @@ from fowtio.alerts import INFO
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.results.checks.hull import cube_side, draft
 from fowtio.results.checks.registry import Finding, check
-from model.turbine.structure.blade import BLADE_MODES
-from model.turbine.structure.turbine import Rotor, TurbineStructure
+from fowtio_model.turbine.structure.blade import BLADE_MODES
+from fowtio_model.turbine.structure.turbine import Rotor, TurbineStructure
 
 
 @check("input", "inertia", "Check PtfmRIner, PtfmPIner and PtfmYIner.")

@@ -24,10 +24,10 @@ from fowtio.results.inputs import origin, provenance_of
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import conditions_label
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.loads.channels import MOTION_CHANNELS
-from model.mooring.system import line_profiles, mooring_state
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.mooring.system import line_profiles, mooring_state
 
 _PLOTTED = 110  # frequencies in the plots, in addition to the natural frequencies
 _STEP = np.array([0.5] * 3 + [0.01] * 3)  # m, rad: of the platform, for shapes of moved lines

@@ -23,7 +23,7 @@ from fowtio.resources import template_folder
 from fowtio.results.checks import operating_point_alerts
 from fowtio.results.explorer.data import design_data
 from fowtio.results.explorer.variations import Variations, slider_stops
-from model.values import fingerprint
+from fowtio_model.values import fingerprint
 
 _REPORT = "report.html"  # beside which a brief page stands
 

@@ -15,8 +15,8 @@ import numpy as np
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
-from model.environment.sea import SeaState, default_gamma
-from model.hydro.coefficients import headings_cover
+from fowtio_model.environment.sea import SeaState, default_gamma
+from fowtio_model.hydro.coefficients import headings_cover
 
 HEIGHTS = (1.0, 2.0, 3.0, 4.0, 6.0, 8.0, 10.0, 12.0, 14.0)  # m
 PERIODS = (5.0, 6.0, 8.0, 10.0, 12.0, 14.0, 17.0, 20.0)  # s

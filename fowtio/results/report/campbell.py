@@ -23,8 +23,8 @@ from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, columns, damping_cell
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Study, load
-from model.describe import brief_repr, quantity
-from model.turbine.linearisation.modes import NamedModes, named_modes, track
+from fowtio_model.describe import brief_repr, quantity
+from fowtio_model.turbine.linearisation.modes import NamedModes, named_modes, track
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure

@@ -30,10 +30,10 @@ from fowtio.results.report.campbell import (
 )
 from fowtio.results.report.members import mode_drawing
 from fowtio.study.building.source import source_of
-from model.describe import quantity
-from model.dynamics.force import ConstantMatrices
-from model.hydro.morison import added_mass_of
-from model.hydro.radiation import consistency_text
+from fowtio_model.describe import quantity
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.hydro.morison import added_mass_of
+from fowtio_model.hydro.radiation import consistency_text
 
 _MATRICES = ("mass", "damping", "stiffness")
 

@@ -21,8 +21,8 @@ from fowtio.report.chart import (
     without_jumps,
 )
 from fowtio.report.drawing import Drawing
-from model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
-from model.hydro.differences import ADDED_MASS, DAMPING, EXCITATION, HydroEntry
+from fowtio_model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
+from fowtio_model.hydro.differences import ADDED_MASS, DAMPING, EXCITATION, HydroEntry
 
 _UNITS = {  # 10⁶ SI units, by the number of rotations among the motions of a coefficient
     ADDED_MASS: ("10³ t", "10³ t m", "10³ t m²"),

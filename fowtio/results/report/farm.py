@@ -25,10 +25,10 @@ from fowtio.results.report.workbook import statistics_sheet
 from fowtio.study.building.farm import build_farm
 from fowtio.study.building.source import source_of, source_of_farm
 from fowtio.study.study_file import Study
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.mooring.system import MooringState
-from model.system.assemble import SHAPE_LEVER
-from model.system.farm import LineGroup
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.mooring.system import MooringState
+from fowtio_model.system.assemble import SHAPE_LEVER
+from fowtio_model.system.farm import LineGroup
 
 _SHOWN = 3  # largest components of a mode shape
 _AXES = "Motions and loads of a floater are in its own axes."

@@ -17,8 +17,8 @@ from fowtio.report.quantities import tension_names
 from fowtio.results.charts import Curves, spectrum_chart
 from fowtio.results.farm import FarmResults
 from fowtio.results.labelled import response_curves
-from model.conventions import turn_about_z
-from model.mooring.system import line_profiles
+from fowtio_model.conventions import turn_about_z
+from fowtio_model.mooring.system import line_profiles
 
 _MOST_LINES = 4  # whose tension spectra are drawn
 

@@ -27,10 +27,10 @@ from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
-from model.catalogue import point_channels
-from model.frequencies import in_band
-from model.loads.channels import ChannelResponse
-from model.mooring.channels import upper_tensions
+from fowtio_model.catalogue import point_channels
+from fowtio_model.frequencies import in_band
+from fowtio_model.loads.channels import ChannelResponse
+from fowtio_model.mooring.channels import upper_tensions
 
 _MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 _NACELLE = ("NcIMUTAxs", "NcIMUTAys")

@@ -15,9 +15,9 @@ from fowtio.report.chart import Axis, Chart, Curve, Panel, single_panel
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, table_of, transposed
-from model.dynamics.dofs import reindex
-from model.hull.frame import BeamFrame
-from model.hull.stress import POINTS, BeamEnd, stressed_ends
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.hull.frame import BeamFrame
+from fowtio_model.hull.stress import POINTS, BeamEnd, stressed_ends
 
 _VIEW = np.array([[0.966, 0.259, 0.0], [-0.109, 0.408, 0.906]])  # from -y: 15° aside, 25° above
 _CLASSES = {  # upper limit of the utilisation: colour

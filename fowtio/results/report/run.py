@@ -54,13 +54,13 @@ from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults, write_study_netcdf
 from fowtio.results.tables import cable_data, cable_table
 from fowtio.study.building.source import source_of
-from model.conventions import dof_unit
-from model.hull.stress import YIELD_STRENGTH
-from model.loads.channels import ROTOR_CHANNELS
-from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, OFFSET
-from model.loads.statistics import stack
-from model.mooring.channels import upper_tensions
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.conventions import dof_unit
+from fowtio_model.hull.stress import YIELD_STRENGTH
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, OFFSET
+from fowtio_model.loads.statistics import stack
+from fowtio_model.mooring.channels import upper_tensions
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 _CONVENTIONS = (
     "Origin on the tower axis at still water; x downwind, z up. Small rotations about the "

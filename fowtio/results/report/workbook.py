@@ -26,7 +26,7 @@ from fowtio.results.tables import (
     has_wind,
     main_headings,
 )
-from model.dynamics.settings import Settings
+from fowtio_model.dynamics.settings import Settings
 
 # The headings of the statistics that do not have the unit of their channel
 _OWN_UNITS = {

@@ -8,13 +8,13 @@ import numpy as np
 
 from fowtio.results.scene.hull import HullShape
 from fowtio.results.scene.panels import coarsened, joined, lofted, refined
-from model.conventions import about_axis
-from model.hydro.strip.shape import MemberShape
-from model.mooring.system import MooringSystem, line_profiles, mooring_state
-from model.reuse import cached_property
-from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.aero.tower import TowerDrag
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.conventions import about_axis
+from fowtio_model.hydro.strip.shape import MemberShape
+from fowtio_model.mooring.system import MooringSystem, line_profiles, mooring_state
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
+from fowtio_model.turbine.aero.tower import TowerDrag
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 _PIECES = 8  # of the largest extent of a body, into which its long panels are divided
 _STATIONS = 16  # along a blade

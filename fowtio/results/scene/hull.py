@@ -12,7 +12,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.report.table import number
 from fowtio.results.scene import panels as surface
-from model.hydro.strip.shape import MemberShape
+from fowtio_model.hydro.strip.shape import MemberShape
 
 SAME_VOLUME = 0.05  # a coarse mesh displaces a few per cent less than the hull
 _AROUND, _AROUND_BRACE = 20, 6  # panels on the circumference of members

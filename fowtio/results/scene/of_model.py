@@ -12,7 +12,7 @@ from fowtio.results.scene.hull import HullShape, member_hull, mesh_beside, mesh_
 from fowtio.results.scene.panels import displaced_volume, joined
 from fowtio.study.building.source import Source, source_of
 from fowtio.study.hull_file import read_study_hull
-from model.conventions import about_axis
+from fowtio_model.conventions import about_axis
 
 _MOST_OF_THE_HULL = 0.7  # of the displaced volume; members with less are drag elements only
 

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import numpy as np
 
-from model.hydro.strip.shape import submerged
+from fowtio_model.hydro.strip.shape import submerged
 
 MAX_PANELS = 6000  # of a mesh; a browser draws about this many in an animation
 _LEVEL = 1e-3  # m within which a corner lies at still water

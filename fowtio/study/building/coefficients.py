@@ -15,9 +15,9 @@ from fowtio.analysis.model import Model
 from fowtio.errors import Problem
 from fowtio.study.parts import DAMPING, DRAG, Coefficient
 from fowtio.study.references import matches
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
-from model.hydro.strip.members import Members, StripMember
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.hydro.strip.members import Members, StripMember
 
 _SIDES = {"CdA": (0,), "CdB": (1,)}
 

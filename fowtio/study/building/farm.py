@@ -26,8 +26,8 @@ from fowtio.study.building.source import FarmSource, source_of
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.farm import FarmLayout, FloaterEntry, WindEntry
 from fowtio.study.study_file import Study, load
-from model.mooring.network import MooringSystem
-from model.values import differences
+from fowtio_model.mooring.network import MooringSystem
+from fowtio_model.values import differences
 
 _MAX_INITIAL_YAW = 15.0  # deg; more is a turned floater and not an initial displacement
 

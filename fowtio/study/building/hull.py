@@ -15,11 +15,11 @@ from fowtio.formats.deck.modules import Modules
 from fowtio.study.building.parts import deck_members, study_members
 from fowtio.study.hull_file import read_study_hull
 from fowtio.study.study_file import Study
-from model.dynamics.rigid_body import RigidBody
-from model.hull.elastic import FEWEST_MODES, ElasticHull, SectionLoad, end_loads
-from model.hull.tower import base_moments, tower_beams
-from model.turbine.structure.tower import Tower
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hull.elastic import FEWEST_MODES, ElasticHull, SectionLoad, end_loads
+from fowtio_model.hull.tower import base_moments, tower_beams
+from fowtio_model.turbine.structure.tower import Tower
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 _SAME_CENTRE = 0.02  # of the size of the frame
 

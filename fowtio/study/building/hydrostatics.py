@@ -15,9 +15,9 @@ from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.building.reference_point import reference_point_alerts
 from fowtio.study.study_file import Study
-from model.conventions import PLATFORM_DOFS, weight_stiffness
-from model.hydro.contents import SPRINGS, WEIGHT
-from model.hydro.evidence import (
+from fowtio_model.conventions import PLATFORM_DOFS, weight_stiffness
+from fowtio_model.hydro.contents import SPRINGS, WEIGHT
+from fowtio_model.hydro.evidence import (
     MEMBERS,
     MESH,
     WAVES,
@@ -27,8 +27,8 @@ from model.hydro.evidence import (
     from_long_waves,
     weight_of,
 )
-from model.hydro.strip.members import Members
-from model.mooring.system import mooring_state
+from fowtio_model.hydro.strip.members import Members
+from fowtio_model.mooring.system import mooring_state
 
 _REMEDY = "State what the file contains with HydroStiffness, or with HydroMass and HydroCM."
 _SAME_HEAVE = 0.1  # relative; long waves give the heave stiffness of public hulls within 0.04

@@ -59,19 +59,19 @@ from fowtio.study.turbine.lin_files import LinFiles, deck_beside
 from fowtio.study.turbine.linearised.comparison import compare
 from fowtio.study.turbine.read import with_turbine
 from fowtio.study.turbine.structure import KnownTurbine
-from model.environment.sea import SeaState
-from model.hydro.drag.surface import SurfaceDrag
-from model.hydro.member_qtf import DriftMembers
-from model.hydro.qtf import QTF
-from model.hydro.strip.drag import drag_members, surface_drag
-from model.hydro.strip.inertia import drift_members
-from model.hydro.strip.members import Members
-from model.mooring.connections import power_cables
-from model.mooring.network import MooringSystem, assumed_dynamics
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.structure.contributions import additional_contribution
-from model.turbine.structure.dampers import Damper
-from model.turbine.structure.turbine import TurbineStructure, YawBearing
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.hydro.drag.surface import SurfaceDrag
+from fowtio_model.hydro.member_qtf import DriftMembers
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.hydro.strip.drag import drag_members, surface_drag
+from fowtio_model.hydro.strip.inertia import drift_members
+from fowtio_model.hydro.strip.members import Members
+from fowtio_model.mooring.connections import power_cables
+from fowtio_model.mooring.network import MooringSystem, assumed_dynamics
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.structure.contributions import additional_contribution
+from fowtio_model.turbine.structure.dampers import Damper
+from fowtio_model.turbine.structure.turbine import TurbineStructure, YawBearing
 
 _CONTROLLER_INPUTS = ("pcmode", "vscontrl", "vs_", "dll_filename", "dll_infile")
 QUASI_STATIC_NOTE = "mooring lines are quasi-static"

@@ -32,13 +32,13 @@ from fowtio.study.turbine.structure import (
     identified_structure,
     missing_turbine_inputs,
 )
-from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.rigid_body import RigidBody
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, with_members
-from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import Members
-from model.mooring.system import MooringSystem
+from fowtio_model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hydro.coefficients import HydroCoefficients, infinite_added_mass, with_members
+from fowtio_model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.strip.members import Members
+from fowtio_model.mooring.system import MooringSystem
 
 MOORINGS: dict[Format, Callable[..., MooringSystem]] = {
     MAP: map_mooring,

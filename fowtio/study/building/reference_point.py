@@ -11,7 +11,7 @@ from fowtio.analysis.model import Model
 from fowtio.formats.deck.modules import Modules
 from fowtio.formats.hydro.read import hydro_options
 from fowtio.study.study_file import Study
-from model.hydro.evidence import (
+from fowtio_model.hydro.evidence import (
     WAVES,
     BuoyancyEstimate,
     ReferenceMisfit,

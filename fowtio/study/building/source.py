@@ -21,9 +21,9 @@ from fowtio.study.operability import why_no_operation
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.choice import TurbineOrigin
 from fowtio.study.turbine.linearised.system import LinearisedSystem
-from model.describe import brief_repr
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hydro.strip.members import Members
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.hydro.strip.members import Members
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

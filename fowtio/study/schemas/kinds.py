@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.formats import text as texts
 from fowtio.formats.by_products import without_summaries
 from fowtio.formats.units import from_si
-from model.names import nearest
+from fowtio_model.names import nearest
 
 # Values in other units, such as Hz or years, are kept as they are written.
 _CONVERTED = ("%", "deg", "deg/s", "deg/(m/s)", "rpm", "MW", "MPa")

@@ -29,7 +29,7 @@ from fowtio.formats.units import unit_factor
 from fowtio.progress import log
 from fowtio.resources import case_folder
 from fowtio.study.schemas.kinds import Kind, number
-from model.names import nearest
+from fowtio_model.names import nearest
 
 _Line = tuple[int, list[str]]  # its number and its cells
 REQUIRED = object()

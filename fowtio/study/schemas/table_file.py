@@ -13,7 +13,7 @@ from fowtio.formats.tables.table import CellTable, listed
 from fowtio.formats.text import is_number, number
 from fowtio.formats.units import unit_factor
 from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value, store_values
-from model.names import nearest
+from fowtio_model.names import nearest
 
 _AS_REMARKS = " (a column without effect is called Remarks)"
 

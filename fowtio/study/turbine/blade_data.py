@@ -26,8 +26,8 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.structure import KnownTurbine
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.aero.generic_blade import generic_tower
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aero.generic_blade import generic_tower
 
 _SAME_SHEAR = 0.005
 

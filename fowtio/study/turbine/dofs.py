@@ -9,9 +9,9 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.formats.deck.deck import Deck
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.structure import KnownTurbine
-from model.conventions import PLATFORM_DOFS
-from model.turbine.structure.kinematics import ROTOR_DOFS
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.structure.kinematics import ROTOR_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 
 def study_dofs(

@@ -10,8 +10,13 @@ from fowtio.alerts import WARNING_EFFECT, Alert, severity_of
 from fowtio.analysis.model import Model
 from fowtio.cache import content_key, disk_cached
 from fowtio.progress import log
-from model.turbine.aero.performance import RotorTable, rotor_performance
-from model.turbine.linearisation.generic_rotor import MEAN, LinearisedLoads, RotorFit, fitted_rotor
+from fowtio_model.turbine.aero.performance import RotorTable, rotor_performance
+from fowtio_model.turbine.linearisation.generic_rotor import (
+    MEAN,
+    LinearisedLoads,
+    RotorFit,
+    fitted_rotor,
+)
 
 _USUAL_DERIVATIVE_ERROR = 0.05  # that of the true blades against files with four digits
 

@@ -11,8 +11,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.errors import ModelError
 from fowtio.study.parts import RotorEntry
-from model.turbine.control.controller import NO_FLOATING_FEEDBACK, RotorController, low_pass
-from model.turbine.control.tuning import GenericTuning
+from fowtio_model.turbine.control.controller import NO_FLOATING_FEEDBACK, RotorController, low_pass
+from fowtio_model.turbine.control.tuning import GenericTuning
 
 GENERIC = "generic controller"
 """The `RotorController.source` by which results recognise it."""

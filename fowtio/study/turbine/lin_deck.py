@@ -18,25 +18,30 @@ from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.study.study_file import LinearisationEntry
 from fowtio.study.turbine.lin_files import FAST7, SPEED_TOLERANCE, LinFiles
 from fowtio.study.turbine.structure import Below, KnownTurbine
-from model.conventions import PLATFORM_DOFS, move_matrix
-from model.dynamics.dofs import reindex
-from model.dynamics.force import ConstantMatrices
-from model.hydro.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
-from model.hydro.drag.linearisation import QuadraticDamping
-from model.hydro.strip.drag import drag_members
-from model.turbine.linearisation.finite_steps import ROTATION_STEP
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.turbine import SecondOrder, fixed_frame, second_order
-from model.turbine.structure.contributions import (
+from fowtio_model.conventions import PLATFORM_DOFS, move_matrix
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.hydro.drag.elements import (
+    DragMembers,
+    element_motion,
+    linear_drag,
+    resisted_directions,
+)
+from fowtio_model.hydro.drag.linearisation import QuadraticDamping
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.turbine.linearisation.finite_steps import ROTATION_STEP
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.turbine import SecondOrder, fixed_frame, second_order
+from fowtio_model.turbine.structure.contributions import (
     added_mass_contribution,
     additional_contribution,
     hydrostatic_contribution,
     mooring_contribution,
     platform_contribution,
 )
-from model.turbine.structure.frame import with_platform
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
-from model.values import differences
+from fowtio_model.turbine.structure.frame import with_platform
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+from fowtio_model.values import differences
 
 PITCH_TOLERANCE = 0.5  # deg
 

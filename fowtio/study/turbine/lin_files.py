@@ -15,21 +15,21 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.formats.openfast.linearisation import root_name
 from fowtio.study.study_file import LinearisationEntry
-from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY
-from model.dynamics.dofs import reindex
-from model.reuse import cached_property
-from model.turbine.linearisation.load_inputs import LoadInputs
-from model.turbine.linearisation.pitch import with_prescribed_pitch
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.substructure import subdyn_states, with_rigid_hull
-from model.turbine.linearisation.turbine import (
+from fowtio_model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation.load_inputs import LoadInputs
+from fowtio_model.turbine.linearisation.pitch import with_prescribed_pitch
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.substructure import subdyn_states, with_rigid_hull
+from fowtio_model.turbine.linearisation.turbine import (
     PITCH_INPUT,
     in_model_axes,
     input_columns,
     mechanical_dofs,
     output_index,
 )
-from model.turbine.structure.elastic_base import BaseModes
+from fowtio_model.turbine.structure.elastic_base import BaseModes
 
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals

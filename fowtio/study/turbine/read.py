@@ -52,15 +52,15 @@ from fowtio.study.turbine.linearised.rotor import aerodynamic_loads, free_rotor
 from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine, blade_pitches, tower_alerts
-from model.turbine.aero.performance import RotorTable, spinning_inertia
-from model.turbine.control.controller import RotorController
-from model.turbine.control.fixed_speed import FixedSpeed
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.linearisation.generic_rotor import LinearisedLoads
-from model.turbine.linearisation.pitch import pitch_actuator
-from model.turbine.linearisation.rotor import FreeRotor
-from model.turbine.linearisation.turbine import GENERATOR, yaw_bearing_of
-from model.turbine.structure.turbine import Drivetrain
+from fowtio_model.turbine.aero.performance import RotorTable, spinning_inertia
+from fowtio_model.turbine.control.controller import RotorController
+from fowtio_model.turbine.control.fixed_speed import FixedSpeed
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.linearisation.generic_rotor import LinearisedLoads
+from fowtio_model.turbine.linearisation.pitch import pitch_actuator
+from fowtio_model.turbine.linearisation.rotor import FreeRotor
+from fowtio_model.turbine.linearisation.turbine import GENERATOR, yaw_bearing_of
+from fowtio_model.turbine.structure.turbine import Drivetrain
 
 INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
 

@@ -16,25 +16,30 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.study.parts import GEOMETRY
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_files import FAST7, LinFiles
-from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
-from model.dynamics.dofs import platform_rotation, reindex
-from model.dynamics.rigid_body import RigidBody
-from model.reuse import cached_property
-from model.turbine.linearisation.equivalent import (
+from fowtio_model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
+from fowtio_model.dynamics.dofs import platform_rotation, reindex
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation.equivalent import (
     MASSLESS,
     YAW_INERTIA_RTOL,
     TurbineGeometry,
     by_symmetry,
     with_equivalent_masses,
 )
-from model.turbine.linearisation.mbc import mean_mass
-from model.turbine.linearisation.separation import is_turbine_mass
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.turbine import GENERATOR, WIND_INPUT, mechanical_dofs, output_index
-from model.turbine.structure.frame import with_platform
-from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
+from fowtio_model.turbine.linearisation.mbc import mean_mass
+from fowtio_model.turbine.linearisation.separation import is_turbine_mass
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.turbine import (
+    GENERATOR,
+    WIND_INPUT,
+    mechanical_dofs,
+    output_index,
+)
+from fowtio_model.turbine.structure.frame import with_platform
+from fowtio_model.turbine.structure.matrices import elastodyn_mass, structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, condense
 
 # Differences between the turbine's mass by subtraction and by the tower-base loads
 TOWER_BASE_RTOL = 0.03  # beyond this, the tower-base loads are used

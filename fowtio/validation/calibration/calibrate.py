@@ -36,7 +36,7 @@ from fowtio.validation.decay import DOF_OF, compare_decay
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.reference.solver_raos import is_solver_file
 from fowtio.validation.study import with_use
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 
 Row = Reference | DecayReference
 TYPICAL_DAMPING = 0.05  # of critical; it only scales the unknowns

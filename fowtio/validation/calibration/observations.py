@@ -19,8 +19,8 @@ from fowtio.study.references import Reference
 from fowtio.validation.criteria import negligible
 from fowtio.validation.decay import DOF_OF, DecayComparison, channel_decay
 from fowtio.validation.reference.records import Records
-from model.frequencies import integration_weights
-from model.reuse import cached_property
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.reuse import cached_property
 
 # Standard error of the linearised model with the right coefficients, relative to a damping ratio or
 # to σ of a channel. It is the tolerance of both in the comparison of OC4 with OpenFAST.

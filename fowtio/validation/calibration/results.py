@@ -19,8 +19,8 @@ from fowtio.validation.calibration.estimation import ParameterEstimate
 from fowtio.validation.criteria import REPLAY, worst
 from fowtio.validation.results import Case
 from fowtio.validation.study import StudyValidation, validate_study
-from model.describe import brief_repr, reported
-from model.reuse import cached_property
+from fowtio_model.describe import brief_repr, reported
+from fowtio_model.reuse import cached_property
 
 IDENTIFIED, UPPER_LIMIT, UNIDENTIFIED = "identified", "upper limit", "not identified"
 SIGNIFICANCE = 0.01  # of the χ² test

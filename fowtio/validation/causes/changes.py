@@ -22,12 +22,12 @@ from fowtio.study.schemas.schema import entries
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.blade_data import dynamic_inflow
 from fowtio.validation.criteria import CONTROLLER, HULL, MOORINGS, MOTIONS, ROTOR, TOWER
-from model.conventions import PLATFORM_DOFS
-from model.environment.current import Current, current_velocity
-from model.loads.channels import MOTION_CHANNELS
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.current import Current, current_velocity
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 
 _COEFFICIENT_SUFFIXES = (".1", ".nc", ".ah1", ".lis")
 _DRIFT_PATTERNS = ("*.12d", "*.11d", "*.10d", "*.qtf", "*.9", "*.8")  # the most complete first

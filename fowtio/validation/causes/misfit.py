@@ -11,7 +11,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.criteria import RAO, REPLAY, SMALL_MEAN, Check
 from fowtio.validation.evaluation import negligible_quantities
 from fowtio.validation.results import ChannelComparison, SpectralValidation, Validation
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 _STATISTICS = {
     "mean": "mean",

@@ -36,8 +36,8 @@ from fowtio.validation.causes.changes import (
 from fowtio.validation.causes.misfit import Misfit, misfit_of
 from fowtio.validation.criteria import failing_groups
 from fowtio.validation.results import Cause, CauseSearch, Improvement, Validation
-from model.dynamics.settings import MINIMUM_COUNTS
-from model.reuse import cached_property
+from fowtio_model.dynamics.settings import MINIMUM_COUNTS
+from fowtio_model.reuse import cached_property
 
 MOST_TRIALS = 30  # fast predictions for one load case
 _REFINEMENTS = 3  # secant steps for the value of a condition

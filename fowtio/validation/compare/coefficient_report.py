@@ -15,9 +15,9 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.table import ROW, Column, Table, columns, table_of
 from fowtio.results.report.coefficients import overlays
 from fowtio.validation.compare.results import Comparison
-from model.conventions import wrapped
-from model.hydro.coefficients import excitation_at, headings_cover
-from model.hydro.differences import (
+from fowtio_model.conventions import wrapped
+from fowtio_model.hydro.coefficients import excitation_at, headings_cover
+from fowtio_model.hydro.differences import (
     ADDED_MASS,
     DAMPING,
     EXCITATION,

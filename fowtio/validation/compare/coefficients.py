@@ -21,10 +21,10 @@ from fowtio.report.quantities import unique_labels
 from fowtio.validation.compare.coefficient_report import summary_tables
 from fowtio.validation.compare.results import Comparison
 from fowtio.validation.compare.sources import ComparedSource
-from model.hydro.bodies import MATRICES
-from model.hydro.coefficients import SAME_WATER, HydroCoefficients
-from model.hydro.contents import WEIGHT
-from model.hydro.differences import (
+from fowtio_model.hydro.bodies import MATRICES
+from fowtio_model.hydro.coefficients import SAME_WATER, HydroCoefficients
+from fowtio_model.hydro.contents import WEIGHT
+from fowtio_model.hydro.differences import (
     STIFFNESS,
     CoefficientDifference,
     HydroEntry,

@@ -9,9 +9,9 @@ from fowtio.alerts import Alert
 from fowtio.report.table import Table
 from fowtio.results.labelled import Plots
 from fowtio.validation.compare.sources import ComparedSource, Side
-from model.describe import brief_repr
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.differences import CoefficientDifference
+from fowtio_model.describe import brief_repr
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.differences import CoefficientDifference
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -32,7 +32,7 @@ from fowtio.validation.compare.sources import (
     read_source,
 )
 from fowtio.validation.reference.records import finding_alerts
-from model.conventions import wrapped
+from fowtio_model.conventions import wrapped
 
 _SAME_HEADING = 2.0  # deg
 _CONDITIONS = (  # name, unit, largest relative and absolute difference without an alert

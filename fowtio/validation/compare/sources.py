@@ -33,12 +33,12 @@ from fowtio.validation.reference.records import (
     records_of,
 )
 from fowtio.validation.reference.sample_statistics import sample_statistics
-from model.describe import brief_repr
-from model.dynamics.settings import Settings
-from model.environment.sea import moments
-from model.loads.fatigue import stress_moments
-from model.loads.statistics import STATISTIC_KEYS, moment_statistics
-from model.timeseries.estimation import choose_segment, estimate
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import moments
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.statistics import STATISTIC_KEYS, moment_statistics
+from fowtio_model.timeseries.estimation import choose_segment, estimate
 
 _FREE_PERIOD = 2e6 * np.pi  # s; a longer natural period belongs to a motion without stiffness
 TIME_SERIES = "time series"

@@ -21,8 +21,8 @@ from fowtio.validation.evaluation import channel_errors
 from fowtio.validation.reference.records import Records, finding_alerts, records_of
 from fowtio.validation.reference.sample_statistics import sample_statistics
 from fowtio.validation.results import ChannelErrors
-from model.describe import brief_repr, internal
-from model.timeseries.reconstruct import correlation
+from fowtio_model.describe import brief_repr, internal
+from fowtio_model.timeseries.reconstruct import correlation
 
 DISCARD = 2000.0  # s, by default, if the FMU is compared with a record
 

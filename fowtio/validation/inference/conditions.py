@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from math import isclose, remainder, tau
 from pathlib import Path
 
-from model.environment.current import Current
-from model.timeseries.recognition import sampled_fraction
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.current import Current
+from fowtio_model.timeseries.recognition import sampled_fraction
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 STILL, REGULAR, WHITE_NOISE, IRREGULAR = "still", "regular", "white_noise", "irregular"
 INPUT_FILES, CHANNELS, ASSUMED = "input files", "channels", "assumed"

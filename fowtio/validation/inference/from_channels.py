@@ -29,9 +29,9 @@ from fowtio.validation.inference.conditions import (
     WindOfRecord,
 )
 from fowtio.validation.reference.records import default_discard
-from model.timeseries.measurement import median_frequency
-from model.timeseries.recognition import flat_band, is_smooth, sinusoid, wave_heading
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.timeseries.measurement import median_frequency
+from fowtio_model.timeseries.recognition import flat_band, is_smooth, sinusoid, wave_heading
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 TELLING_CHANNELS = {
     **PLATFORM,

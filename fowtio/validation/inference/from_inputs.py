@@ -31,9 +31,9 @@ from fowtio.validation.inference.conditions import (
 )
 from fowtio.validation.inference.from_turbsim import with_turbsim
 from fowtio.validation.reference.missing_parts import deck_switches
-from model.environment.current import Current
-from model.environment.sea import SeaState, wave_spectrum
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 _SEA_MISMATCH = 0.1  # relative, at least; second-order waves and cut-offs change a sea by less
 _HEADING_MISMATCH = np.radians(25.0)  # a floater in a cross wind yaws by less

@@ -24,7 +24,7 @@ from fowtio.validation.inference.conditions import (
     RecordConditions,
     WindOfRecord,
 )
-from model.reuse import shared_results
+from fowtio_model.reuse import shared_results
 
 _SUFFIXES = (".sum", ".inp", ".in", ".ipt")  # of files whose name does not tie them to a field
 _SAME_SPEED = 0.04  # relative; this tells 11.4 from 12 m/s

@@ -48,8 +48,8 @@ from fowtio.validation.inference.from_inputs import with_inputs
 from fowtio.validation.inference.from_turbsim import with_turbsim
 from fowtio.validation.inference.names import case_names, common_start
 from fowtio.validation.results import NotCompared
-from model.catalogue import definition
-from model.timeseries.recognition import turbulence_class
+from fowtio_model.catalogue import definition
+from fowtio_model.timeseries.recognition import turbulence_class
 
 _ASSUMPTIONS = {
     "waves": "still water",

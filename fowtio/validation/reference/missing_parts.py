@@ -18,7 +18,7 @@ from fowtio.formats.series.record import Record, read_record
 from fowtio.report.quantities import SECONDARY, at_rest, display_unit, main_component
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import RESOLUTION, group_of
-from model.catalogue import definition, si_units
+from fowtio_model.catalogue import definition, si_units
 
 _MODULES = ("CompElast", "CompSub", "CompMooring")
 _MAP = 1  # of CompMooring; the modules with higher numbers have line dynamics

@@ -36,13 +36,13 @@ from fowtio.formats.series.record import (
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.validation.reference.missing_parts import Lack, lacking_parts
-from model.catalogue import Location, definition, si_units
-from model.environment.sea import SeaState
-from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
-from model.mooring.system import tension_names
-from model.timeseries.measurement import Propagation, median_frequency
-from model.turbine.structure.channels import STRUCTURE_CHANNELS
-from model.turbine.structure.kinematics import BLADE_CHANNELS
+from fowtio_model.catalogue import Location, definition, si_units
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from fowtio_model.mooring.system import tension_names
+from fowtio_model.timeseries.measurement import Propagation, median_frequency
+from fowtio_model.turbine.structure.channels import STRUCTURE_CHANNELS
+from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 
 ROTOR = si_units("RotSpeed", "BldPitch1", "RtAeroMxh", "GenTq", "Azimuth")
 _INPUTS = si_units(WAVE, WIND, WIND_Y, THRUST)

@@ -16,14 +16,14 @@ from fowtio.formats.openfast.turbsim import hub_wind
 from fowtio.formats.openfast.wind_files import read_wind_field, require_rotor_inside
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
-from model import fourier
-from model.dynamics.dofs import reindex
-from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
-from model.environment.wind import WindState, coherence_rate, wind_spectrum
-from model.environment.wind_field import WindField
-from model.loads.channels import MOTION_CHANNELS, motion_from_channels
-from model.turbine.aero.performance import wind_from_load
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model import fourier
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.environment.rotor_wind import RotorSensitivity, rotor_spectra
+from fowtio_model.environment.wind import WindState, coherence_rate, wind_spectrum
+from fowtio_model.environment.wind_field import WindField
+from fowtio_model.loads.channels import MOTION_CHANNELS, motion_from_channels
+from fowtio_model.turbine.aero.performance import wind_from_load
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind field",

@@ -15,9 +15,9 @@ from fowtio.formats.hydro.wamit import WAMIT_MOTIONS, read_wamit_motions
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
 from fowtio.formats.series.columns import Columns
 from fowtio.study.building.source import source_of
-from model.conventions import PLATFORM_DOFS, wrapped
-from model.hydro.bodies import HydroBody, body_motions
-from model.hydro.contents import PrintedMotions
+from fowtio_model.conventions import PLATFORM_DOFS, wrapped
+from fowtio_model.hydro.bodies import HydroBody, body_motions
+from fowtio_model.hydro.contents import PrintedMotions
 
 
 def is_solver_file(source: object) -> bool:

@@ -18,12 +18,12 @@ from fowtio.formats.openfast.wind_files import read_wind_field
 from fowtio.formats.series.channels import NOTE, ChannelFinding
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
-from model import fourier
-from model.conventions import even_angles
-from model.dynamics.settings import MINIMUM_COUNTS, Settings
-from model.environment.rotor_wind import RotorSensitivity
-from model.environment.wind_field import WindField
-from model.environment.wind_grid import POINTS
+from fowtio_model import fourier
+from fowtio_model.conventions import even_angles
+from fowtio_model.dynamics.settings import MINIMUM_COUNTS, Settings
+from fowtio_model.environment.rotor_wind import RotorSensitivity
+from fowtio_model.environment.wind_field import WindField
+from fowtio_model.environment.wind_grid import POINTS
 
 SAME = 0.99  # minimum correlation of the winds at the hub when a record was made with a field
 _FINEST_GRID = 49  # points along each side; the loads have converged before

@@ -19,13 +19,13 @@ from fowtio.formats.series.channels import ERROR, MISMATCH, WAVE, ChannelFinding
 from fowtio.formats.series.record import file_name
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel
-from model.environment.airy import wavenumber
-from model.interpolation import interpolate
-from model.loads.channels import ROTOR_CHANNELS
-from model.loads.statistics import Statistics
-from model.mooring.channels import is_tension
-from model.timeseries.errors import deviation_interval
-from model.timeseries.estimation import Estimate, estimate
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.interpolation import interpolate
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.timeseries.errors import deviation_interval
+from fowtio_model.timeseries.estimation import Estimate, estimate
 
 _ANGLE = {180 / np.pi: "degrees taken for radians", np.pi / 180: "radians taken for degrees"}
 _PREFIX = {

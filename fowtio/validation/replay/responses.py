@@ -23,15 +23,15 @@ from fowtio.validation.reference.sample_statistics import (
 )
 from fowtio.validation.replay.start import from_recorded_state, initial_state_text
 from fowtio.validation.replay.transfer import MEMORY, TransferModel
-from model import fourier
-from model.hydro.convolution import convolved_radiation
-from model.loads.fatigue import stress_moments
-from model.loads.periodic import Harmonics
-from model.loads.statistics import moment_statistics, with_periodic
-from model.loads.synthesis import range_factor
-from model.timeseries.estimation import Estimate, estimate
-from model.timeseries.reconstruct import driven_by
-from model.timeseries.sampling import ratio
+from fowtio_model import fourier
+from fowtio_model.hydro.convolution import convolved_radiation
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.periodic import Harmonics
+from fowtio_model.loads.statistics import moment_statistics, with_periodic
+from fowtio_model.loads.synthesis import range_factor
+from fowtio_model.timeseries.estimation import Estimate, estimate
+from fowtio_model.timeseries.reconstruct import driven_by
+from fowtio_model.timeseries.sampling import ratio
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 OTHER_STARTS = 8  # replays after other waves, which show the effect of the unknown initial state

@@ -14,9 +14,9 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, repeat_period
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import slowest_period
-from model.conventions import PLATFORM_DOFS
-from model.loads.channels import MOTION_CHANNELS
-from model.timeseries.transient import free_oscillation
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.timeseries.transient import free_oscillation
 
 # All times are at full scale.
 LEAD_IN = 100.0  # s, in which rotor, tower and lines forget the state in which they started

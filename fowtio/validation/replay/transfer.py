@@ -12,16 +12,21 @@ import scipy
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
 from fowtio.analysis.results import LoadCaseResult
-from model.dynamics.excitation import input_spectra
-from model.environment.wind import wind_spectrum
-from model.interpolation import interpolate
-from model.loads.channels import MOTION_CHANNELS, ChannelResponse, about_mean, channel_response
-from model.loads.periodic import Harmonics
-from model.reuse import cached_property
-from model.system.assemble import Modes
-from model.system.response import Response
-from model.timeseries.errors import WHOLE_BAND
-from model.timeseries.estimation import smooth_like_welch
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.environment.wind import wind_spectrum
+from fowtio_model.interpolation import interpolate
+from fowtio_model.loads.channels import (
+    MOTION_CHANNELS,
+    ChannelResponse,
+    about_mean,
+    channel_response,
+)
+from fowtio_model.loads.periodic import Harmonics
+from fowtio_model.reuse import cached_property
+from fowtio_model.system.assemble import Modes
+from fowtio_model.system.response import Response
+from fowtio_model.timeseries.errors import WHOLE_BAND
+from fowtio_model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
 EXCITED = 0.01  # of the peak of the wave spectrum; below it, slow drift would dominate an RAO

@@ -15,8 +15,8 @@ from fowtio.analysis.analyse import iter_results
 from fowtio.lifetime.load_table import load_table
 from fowtio.report.serialise import plain
 from fowtio.validation.compare.sources import read_source
-from model.loads.statistics import ESTIMATES
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.loads.statistics import ESTIMATES
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 STUDY = """--- FOWTIO STUDY FILE ---
 One operating case and one storm, with settings that are not the defaults

@@ -8,7 +8,7 @@ import pytest
 from fowtio.formats.deck.turbine.baseline_control import baseline_control
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
-from model.turbine.control.simulation import steady_state
+from fowtio_model.turbine.control.simulation import steady_state
 
 
 @pytest.mark.extended

@@ -14,13 +14,13 @@ from fowtio.results.checks import loads_alerts, operating_point_alerts, results
 from fowtio.study.building.model import build as build_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.parts import RotorEntry
-from model.environment.sea import SeaState
-from model.loads.channels import ROTOR_CHANNELS
-from model.system.response import solve
-from model.turbine.aero.performance import rotor_derivatives
-from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
-from model.turbine.control.simulation import steady_state
-from model.turbine.linearisation.rotor import performance_through
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.loads.channels import ROTOR_CHANNELS
+from fowtio_model.system.response import solve
+from fowtio_model.turbine.aero.performance import rotor_derivatives
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
+from fowtio_model.turbine.control.simulation import steady_state
+from fowtio_model.turbine.linearisation.rotor import performance_through
 from tests.support.models import with_matrices
 
 pytestmark = pytest.mark.extended

@@ -15,7 +15,7 @@ from fowtio.errors import ModelError
 from fowtio.results import tables
 from fowtio.results.report.run import run_document
 from fowtio.study.design_physics import with_mooring_physics
-from model.loads.resultants import OFFSET
+from fowtio_model.loads.resultants import OFFSET
 from validation.tools.scorecard.paired import hours_of_openfast
 
 SCORECARD = Path(__file__).parents[3] / "validation" / "scorecard"

@@ -11,8 +11,8 @@ import pytest
 from fowtio.analysis.analyse import solve_cases
 from fowtio.export.fmu.linear_model import linearise
 from fowtio.formats.openfast.linearisation import read_linearisation
-from model.conventions import PLATFORM_DOFS
-from model.loads.channels import channel_response
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.loads.channels import channel_response
 from tests.support.whole_linearisation import direct_transfer, wave_input
 
 pytestmark = pytest.mark.extended

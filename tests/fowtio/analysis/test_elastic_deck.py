@@ -13,10 +13,10 @@ from fowtio.errors import CaseError, FormatError
 from fowtio.export.fmu.build_tables import nominal_wind
 from fowtio.formats.deck.hydro import deck_bodies, deck_hydro
 from fowtio.formats.openfast.edit import set_values
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import Force, NonlinearForce
-from model.hydro.coefficients import excitation_at
-from model.turbine.structure.elastic_base import ResidualOnHull, TowerBase, TurbineOnHull
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import Force, NonlinearForce
+from fowtio_model.hydro.coefficients import excitation_at
+from fowtio_model.turbine.structure.elastic_base import ResidualOnHull, TowerBase, TurbineOnHull
 from tests.support import ROOT, SEARCHES, deck_builder, potential_cases
 from tests.support.models import shared_model
 from validation.scripts import elastic_hull

@@ -14,13 +14,13 @@ from fowtio.analysis.farm.analyse import farm_points
 from fowtio.analysis.load_case import Shutdown
 from fowtio.errors import CaseError, FormatError
 from fowtio.results.report.farm import anchor_loads
-from model.conventions import PLATFORM_DOFS, turn_about_z
-from model.dynamics.coupled import OnBody
-from model.dynamics.excitation import calm
-from model.dynamics.modes import damped_modes
-from model.dynamics.solve import linear_terms
-from model.environment.airy import wavenumber
-from model.mooring.network import subsystem
+from fowtio_model.conventions import PLATFORM_DOFS, turn_about_z
+from fowtio_model.dynamics.coupled import OnBody
+from fowtio_model.dynamics.excitation import calm
+from fowtio_model.dynamics.modes import damped_modes
+from fowtio_model.dynamics.solve import linear_terms
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.mooring.network import subsystem
 from tests.support import ROOT
 from tests.support.models import shared_model
 from validation.tools.third_party import SHARED

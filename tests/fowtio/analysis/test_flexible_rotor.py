@@ -10,7 +10,7 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 
 
 @pytest.fixture(scope="module")

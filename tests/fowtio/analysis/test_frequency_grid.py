@@ -9,10 +9,10 @@ import pytest
 import fowtio
 from fowtio.analysis.load_case_points import steady_case
 from fowtio.results.checks import all_alerts
-from model.environment.current import Current
-from model.environment.sea import SeaState, moments, wave_spectrum
-from model.hydro.coefficients import excitation_at
-from model.system.undamped import SEA_STATE
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.sea import SeaState, moments, wave_spectrum
+from fowtio_model.hydro.coefficients import excitation_at
+from fowtio_model.system.undamped import SEA_STATE
 from tests.support import ROOT
 
 pytestmark = pytest.mark.extended

@@ -8,7 +8,7 @@ import pytest
 import fowtio
 from fowtio.results.checks import all_alerts
 from fowtio.results.tables import _key_figures, _main_loads
-from model.mooring.system import uplift_angles
+from fowtio_model.mooring.system import uplift_angles
 
 
 @pytest.mark.extended

@@ -16,13 +16,13 @@ from fowtio.analysis.analyse import analyse
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.formats.openfast.edit import set_values
 from fowtio.results.checks import model_alerts
-from model.dynamics.rigid_body import RigidBody
-from model.hydro import coefficients
-from model.turbine.aero import aerodynamics
-from model.turbine.control import closed_loop
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.structure.tower import Tower
-from model.turbine.structure.turbine import Rotor
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hydro import coefficients
+from fowtio_model.turbine.aero import aerodynamics
+from fowtio_model.turbine.control import closed_loop
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.structure.tower import Tower
+from fowtio_model.turbine.structure.turbine import Rotor
 from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended

@@ -12,14 +12,14 @@ from fowtio.analysis.solved import point_statistics
 from fowtio.resources import case_folder
 from fowtio.results import tables
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices, widen
-from model.environment.sea import regular_wave
-from model.frequencies import integration_weights
-from model.loads.line_tension import tension_along
-from model.mooring.dynamic import nonlinear_variance_factor
-from model.system.assemble import equilibrium
-from model.system.response import LINE_TOLERANCE, solve
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.environment.sea import regular_wave
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.line_tension import tension_along
+from fowtio_model.mooring.dynamic import nonlinear_variance_factor
+from fowtio_model.system.assemble import equilibrium
+from fowtio_model.system.response import LINE_TOLERANCE, solve
 
 pytestmark = pytest.mark.extended
 

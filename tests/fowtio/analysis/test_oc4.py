@@ -13,16 +13,16 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import rotation
-from model.environment.sea import SeaState
-from model.hydro.drag.linearisation import DRAG_MODELS
-from model.mooring.system import mooring_state
-from model.turbine.structure.contributions import (
+from fowtio_model.conventions import rotation
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.hydro.drag.linearisation import DRAG_MODELS
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.structure.contributions import (
     hydrostatic_contribution,
     mooring_contribution,
     platform_contribution,
 )
-from model.turbine.structure.matrices import structural_matrices
+from fowtio_model.turbine.structure.matrices import structural_matrices
 from tests.support.lin_samples import rotation_step_error, with_load_inputs
 
 

@@ -10,9 +10,9 @@ import fowtio
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.results.checks import model_alerts
 from fowtio.results.checks.equilibrium import STALL_REMEDY
-from model.dynamics.excitation import WIND_INPUTS
-from model.loads.statistics import statistics
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.dynamics.excitation import WIND_INPUTS
+from fowtio_model.loads.statistics import statistics
+from fowtio_model.turbine.aero.aerodynamics import Parked
 from tests.support.models import shared_model
 from validation.tools.scorecard.score import read_scores
 

@@ -6,7 +6,7 @@ import pytest
 import fowtio
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import tower_margin
-from model.turbine.structure.resonance import frequency_margin
+from fowtio_model.turbine.structure.resonance import frequency_margin
 from tests.support.models import shared_model
 
 SEA = fowtio.SeaState(significant_height=2.0, peak_period=9.0)

@@ -9,9 +9,9 @@ import pytest
 
 import fowtio
 from fowtio.resources import case_folder
-from model.environment.current import Current
-from model.loads.line_tension import tension_along
-from model.mooring.system import mooring_state
+from fowtio_model.environment.current import Current
+from fowtio_model.loads.line_tension import tension_along
+from fowtio_model.mooring.system import mooring_state
 from validation.moorings import compare
 
 pytestmark = pytest.mark.extended

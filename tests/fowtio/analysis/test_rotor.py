@@ -15,10 +15,10 @@ from fowtio.study.building.model import build
 from fowtio.study.parts import rotor_entry
 from fowtio.study.schemas.schema import read_by_schema
 from fowtio.study.study_file import STUDY_FILE, load
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.settings import Settings
-from model.environment.rotor_wind import rotor_sensitivity
-from model.turbine.structure.matrices import gradient_forces
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.rotor_wind import rotor_sensitivity
+from fowtio_model.turbine.structure.matrices import gradient_forces
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 PITCH, RATIO = np.arange(-4.0, 30.0), np.arange(2.0, 15.0, 0.5)

@@ -12,10 +12,10 @@ from fowtio.analysis import simulation
 from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.results.checks import loads_alerts
 from fowtio.results.simulation import write_simulation_of
-from model.dynamics.harmonic_balance import PASS_TOLERANCE
-from model.loads.statistics import ESTIMATES
-from model.system import closed_loop
-from model.turbine.aeroelastic import turbulence
+from fowtio_model.dynamics.harmonic_balance import PASS_TOLERANCE
+from fowtio_model.loads.statistics import ESTIMATES
+from fowtio_model.system import closed_loop
+from fowtio_model.turbine.aeroelastic import turbulence
 from tests.support.models import shared_model
 from tests.support.simulated_hours import (
     CASES,

@@ -10,14 +10,14 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.formats.hydro.wamit_qtf import write_member_drift, write_wamit_drift
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.excitation import input_spectra
-from model.dynamics.force import ConstantMatrices, widen
-from model.environment.sea import SeaState, moments, wave_spectrum
-from model.loads.channels import channel_mean
-from model.mooring.system import mooring_state
-from model.system.assemble import equilibrium
-from model.system.response import solve
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.environment.sea import SeaState, moments, wave_spectrum
+from fowtio_model.loads.channels import channel_mean
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.system.assemble import equilibrium
+from fowtio_model.system.response import solve
 from tests.support import ROOT
 from tests.support import openfast_samples as samples
 

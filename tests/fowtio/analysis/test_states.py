@@ -9,8 +9,8 @@ import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.errors import CaseError
 from fowtio.study.building.operating_points import assemble_study
-from model.environment.sea import SeaState, wave_spectrum
-from model.environment.wind import standard_deviation
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.environment.wind import standard_deviation
 
 
 def rewrite(study, old, new):

@@ -11,10 +11,10 @@ import fowtio
 from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.formats.deck.deck import read_deck
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS, point_motion
-from model.loads.sections import ExtraOutputs
-from model.turbine.structure.dampers import damper_contributions
-from model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.conventions import PLATFORM_DOFS, point_motion
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.turbine.structure.dampers import damper_contributions
+from fowtio_model.turbine.structure.tower import TOWER_MODES
 from tests.support import deck_builder as builder
 from tests.support import openfast_samples as samples
 

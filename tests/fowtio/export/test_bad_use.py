@@ -20,7 +20,7 @@ from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.runtime.arrays import model_arrays, pack_arrays
 from fowtio.export.fmu.runtime.binary import find_compiler, runtime_sources
 from fowtio.export.fmu.tables import rotor_table
-from model.turbine.control.closed_loop import RotorInWind
+from fowtio_model.turbine.control.closed_loop import RotorInWind
 from tests.support.fmu_samples import WIND_SPEEDS, make, oscillator, scheduled
 from tests.support.models import shared_model
 

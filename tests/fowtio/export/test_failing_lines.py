@@ -12,8 +12,8 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.export.fmu.line_failure import require_lines
 from fowtio.export.fmu.runtime.arrays import model_arrays, pack_arrays
 from fowtio.export.fmu.simulation.runner import Runner
-from model.mooring.network import subsystem
-from model.mooring.system import mooring_forces
+from fowtio_model.mooring.network import subsystem
+from fowtio_model.mooring.system import mooring_forces
 from tests.fowtio.export import test_bad_use as bad_use
 from tests.fowtio.export import test_dependencies as dependencies
 from tests.support.models import shared_model

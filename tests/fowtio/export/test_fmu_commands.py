@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from fowtio.report.quantities import compared_channels
-from model.catalogue import _DEFINITIONS
+from fowtio_model.catalogue import _DEFINITIONS
 from tests.support import ROOT
 
 

@@ -15,9 +15,9 @@ from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.export.fmu.trials.releases import release_trial
 from fowtio.formats.openfast.output import read_output
-from model.dynamics.dofs import PLATFORM
-from model.hydro.drag.elements import steady_drag
-from model.state_space.hull_drag import with_fewer_elements
+from fowtio_model.dynamics.dofs import PLATFORM
+from fowtio_model.hydro.drag.elements import steady_drag
+from fowtio_model.state_space.hull_drag import with_fewer_elements
 from tests.support.benches import finding_of
 from tests.support.fmu_samples import MASS, OMEGA, PLATE, loaded_oscillator, make
 from tests.support.models import shared_model

@@ -10,11 +10,11 @@ from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.moorings import mooring_trial
 from fowtio.export.fmu.trials.waves import drift_trial
-from model.dynamics.force import ConstantMatrices
-from model.hydro.qtf import newman_transfer
-from model.state_space.mooring_table import mooring_table, static_loads, with_set_down
-from model.state_space.wave_drift import _factors
-from model.system.assemble import equilibrium
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.hydro.qtf import newman_transfer
+from fowtio_model.state_space.mooring_table import mooring_table, static_loads, with_set_down
+from fowtio_model.state_space.wave_drift import _factors
+from fowtio_model.system.assemble import equilibrium
 from tests.support.benches import finding_of
 from tests.support.models import shared_model
 from validation.scripts import fmu_against_openfast as openfast
@@ -45,7 +45,7 @@ def test_the_table_has_the_set_down_of_tendons(oc4_folder):
 @pytest.mark.extended
 def test_the_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
     """Lines that have no solution beyond 16 m, in any direction, get a table within that."""
-    from model.mooring.system import mooring_state
+    from fowtio_model.mooring.system import mooring_state
 
     point = oc4_loads["storm"].point
     origin = point.mean.mooring.offset
@@ -55,7 +55,7 @@ def test_the_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
             raise ValueError("no solution")
         return mooring_state(system, offset, *arguments, **options)
 
-    monkeypatch.setattr("model.state_space.mooring_table.mooring_state", short_lines)
+    monkeypatch.setattr("fowtio_model.state_space.mooring_table.mooring_state", short_lines)
     table = mooring_table(point.system, point.mean, [origin])
     assert 8.0 < np.linalg.norm(table.first) < 16.0
     exact = static_loads(point.system.mooring, point.mean.mooring)

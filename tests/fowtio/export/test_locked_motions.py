@@ -12,7 +12,7 @@ import fowtio
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.resources import case_folder
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended

@@ -11,7 +11,7 @@ import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.events import Oscillation, PlatformMotion
 from fowtio.export.fmu.simulation.runner import Runner
-from model.state_space.moving_base import BaseHeights, felt_accelerations
+from fowtio_model.state_space.moving_base import BaseHeights, felt_accelerations
 from tests.support.models import shared_model
 from validation.scripts import moving_base
 

@@ -22,16 +22,16 @@ from fowtio.forces import PointForce
 from fowtio.report.terminal import to_text
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.validation.fmu.comparison import simulate_fmu
-from model.conventions import PLATFORM_DOFS
-from model.environment.rotor_wind import rotor_spectra
-from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
-from model.hydro.qtf import QTF
-from model.hydro.radiation import retardation_transform
-from model.hydro.slow_drift import force_in_record
-from model.mooring.system import mooring_state
-from model.state_space.rational import frequency_response
-from model.state_space.sensitivity import excited
-from model.system.assemble import natural_modes
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.rotor_wind import rotor_spectra
+from fowtio_model.environment.sea import SeaState, directional_spectrum, wave_spectrum
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.hydro.radiation import retardation_transform
+from fowtio_model.hydro.slow_drift import force_in_record
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.state_space.rational import frequency_response
+from fowtio_model.state_space.sensitivity import excited
+from fowtio_model.system.assemble import natural_modes
 from tests.support.benches import bench_of, finding_of
 from tests.support.fmu_samples import make
 from tests.support.models import shared_model
@@ -543,7 +543,7 @@ def test_the_inputs_are_chosen_at_export(parked):
 
 def test_a_reduced_model(parked, tmp_path):
     """Balanced reduction: fewer states, and motions that stay within the bound's order."""
-    from model.state_space.state_space import reduce_balanced, transfer_functions
+    from fowtio_model.state_space.state_space import reduce_balanced, transfer_functions
 
     (full,) = parked.linearised.spaces
     order = int(0.7 * full.order)

@@ -11,11 +11,11 @@ from fowtio.export.fmu.check import check_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.load_case import LoadCaseRecords
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
-from model.mooring.system import mooring_state
-from model.state_space.ports import _fairlead_forces, fairlead_points
-from model.state_space.state_space import transfer_functions
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.state_space.ports import _fairlead_forces, fairlead_points
+from fowtio_model.state_space.state_space import transfer_functions
 from tests.support.benches import bench_of
 from tests.support.models import shared_model
 

@@ -6,7 +6,7 @@ import pytest
 import fowtio
 from fowtio import SeaState
 from fowtio.export.fmu.simulation.runner import Runner
-from model.environment.sea import regular_wave, wave_spectrum
+from fowtio_model.environment.sea import regular_wave, wave_spectrum
 from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended

@@ -24,13 +24,13 @@ from fowtio.study.building.model import build as build_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import load
 from fowtio.validation.fmu.comparison import simulate_fmu
-from model.state_space.ports import SENSED_BLEND, SENSED_ROWS
-from model.state_space.state_space import StateSpace
-from model.state_space.wind_filter import filter_response
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.control.closed_loop import RotorInWind
-from model.turbine.control.response import ROTOR_SIGNALS
-from model.turbine.control.simulation import steady_state
+from fowtio_model.state_space.ports import SENSED_BLEND, SENSED_ROWS
+from fowtio_model.state_space.state_space import StateSpace
+from fowtio_model.state_space.wind_filter import filter_response
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.control.closed_loop import RotorInWind
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.turbine.control.simulation import steady_state
 from tests.support.benches import finding_of
 from tests.support.fmu_samples import WIND_SPEEDS, make, scheduled
 from tests.support.models import shared_model

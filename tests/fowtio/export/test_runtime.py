@@ -20,8 +20,8 @@ from fowtio.export.fmu.runtime import binary
 from fowtio.export.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import REPEAT_PERIOD, FmuTables
-from model.mooring.dynamic import nonlinear_variance_factor
-from model.state_space.line_drag import LineDrag
+from fowtio_model.mooring.dynamic import nonlinear_variance_factor
+from fowtio_model.state_space.line_drag import LineDrag
 from tests.support import ROOT
 from tests.support.fmu_samples import (
     DRIFT_PER_WIND,

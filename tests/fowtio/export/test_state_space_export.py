@@ -13,11 +13,11 @@ import fowtio
 from fowtio.export.state_space.alerts import check_alerts, stability_alerts
 from fowtio.forces import ConstantMatrices
 from fowtio.resources import case_folder
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.aero.performance import rotor_derivatives
-from model.turbine.control.schedule import RotorSchedule
-from model.turbine.control.simulation import steady_state
-from model.turbine.control.tangent import tangent_rotor
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.aero.performance import rotor_derivatives
+from fowtio_model.turbine.control.schedule import RotorSchedule
+from fowtio_model.turbine.control.simulation import steady_state
+from fowtio_model.turbine.control.tangent import tangent_rotor
 from tests.support.models import shared_model
 from tests.support.rotor_in_wind import simulate
 
@@ -222,7 +222,7 @@ def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
 
 def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
     too_short = ((0.5, 8),)  # to be causal
-    monkeypatch.setattr("model.state_space.excitation._SHIFTS", too_short)
+    monkeypatch.setattr("fowtio_model.state_space.excitation._SHIFTS", too_short)
     found = fowtio.state_space(SPAR, "storm")
     assert found.time_advance == 90.0
     assert found.check.passed, found

@@ -15,7 +15,7 @@ from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import ChannelError
 from fowtio.export.fmu.trials.load_case import accuracy_statement
-from model.state_space.mooring_table import mooring_table
+from fowtio_model.state_space.mooring_table import mooring_table
 from tests.support.models import shared_model
 
 

@@ -9,7 +9,7 @@ import xarray as xr
 
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.capytaine import CAPYTAINE, read_capytaine, write_capytaine
-from model.conventions import weight_stiffness
+from fowtio_model.conventions import weight_stiffness
 from tests.support.hydro_cases import move_coefficients
 from tests.support.hydro_samples import assert_equal, put, synthetic
 from validation.tools.third_party import SHARED

@@ -13,7 +13,7 @@ from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.registry import inspect
-from model.conventions import rigid_mass, weight_stiffness
+from fowtio_model.conventions import rigid_mass, weight_stiffness
 from tests.support import ROOT
 from tests.support import openfast_samples as samples
 from tests.support.hydro_cases import move_coefficients

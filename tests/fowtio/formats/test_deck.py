@@ -13,10 +13,10 @@ from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.deck.hydrodyn import read_hydrodyn
 from fowtio.formats.deck.inflowwind import read_inflowwind
 from fowtio.formats.deck.seastate import read_seastate
-from model.conventions import rigid_mass
-from model.dynamics.rigid_body import joined
-from model.hydro.strip.drag import drag_members
-from model.hydro.strip.members import ballast_slices
+from fowtio_model.conventions import rigid_mass
+from fowtio_model.dynamics.rigid_body import joined
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.hydro.strip.members import ballast_slices
 from tests.support import openfast_samples as samples
 from tests.support.deck_comparison import filled, same_deck
 

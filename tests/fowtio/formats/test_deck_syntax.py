@@ -11,7 +11,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.syntax import usual_form
 from fowtio.results.checks.inputs import input_alerts
 from fowtio.study.study_file import LinearisationEntry
-from model.values import fingerprint
+from fowtio_model.values import fingerprint
 from tests.support import openfast_samples as samples
 
 

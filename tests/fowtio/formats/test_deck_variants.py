@@ -18,14 +18,14 @@ from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
 from fowtio.openfast.version5 import is_version_5, write_version_5
 from fowtio.results.checks.inputs import input_alerts
-from model.conventions import rigid_mass, weight_stiffness
-from model.dynamics.settings import Settings
-from model.environment.airy import wavenumber
-from model.environment.sea import SeaState, wave_spectrum
-from model.mooring.system import mooring_state
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.tower import tower_modes
+from fowtio_model.conventions import rigid_mass, weight_stiffness
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.tower import tower_modes
 from tests.support import deck_builder as builder
 from tests.support import openfast_samples as samples
 from tests.support.deck_comparison import filled, same_deck

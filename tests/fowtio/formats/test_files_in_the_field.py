@@ -14,8 +14,8 @@ from fowtio.formats.csv_file import write_csv
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
-from model.environment.sea import regular_wave
-from model.turbine.linearisation.turbine import output_index
+from fowtio_model.environment.sea import regular_wave
+from fowtio_model.turbine.linearisation.turbine import output_index
 from tests.support.models import shared_model
 
 TIME = 850 + 0.005 * np.sqrt(70) * np.arange(7000)  # 200 Hz at a scale of 1:70

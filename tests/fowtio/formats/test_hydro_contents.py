@@ -8,9 +8,9 @@ import pytest
 
 from fowtio.formats.hydro.common import hydro_problems
 from fowtio.formats.hydro.read import read_hydro
-from model.conventions import rigid_mass
-from model.hydro.contents import WEIGHT
-from model.hydro.evidence import rao_errors
+from fowtio_model.conventions import rigid_mass
+from fowtio_model.hydro.contents import WEIGHT
+from fowtio_model.hydro.evidence import rao_errors
 from tests.support.hydro_samples import put, synthetic
 from tests.support.hydro_writers import ah1_text
 from validation.tools.third_party import SHARED

@@ -11,7 +11,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import HYDRO_FORMATS, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit, write_wamit
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.coefficients import HydroCoefficients
 from tests.support import ROOT
 from tests.support.hydro_formats import TOLERANCE, written
 from tests.support.hydro_samples import assert_equal, put, synthetic

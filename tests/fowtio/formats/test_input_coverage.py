@@ -22,9 +22,9 @@ from fowtio.formats.openfast.input import TOKEN
 from fowtio.formats.text import is_number, number
 from fowtio.resources import case_folder
 from fowtio.results.checks.inputs import applied_coverage, input_alerts
-from model.mooring.system import mooring_state
-from model.turbine.structure.blade import BLADE_DOFS
-from model.values import fingerprint
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.values import fingerprint
 from tests.support import openfast_samples as samples
 from validation.tools.third_party import SHARED
 

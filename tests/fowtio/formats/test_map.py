@@ -10,7 +10,7 @@ from fowtio.formats.deck.coverage.entries import file_coverage, omissions
 from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
 from fowtio.formats.recording import recording
 from fowtio.formats.registry import recognise
-from model.mooring.system import MooringSystem, mooring_state
+from fowtio_model.mooring.system import MooringSystem, mooring_state
 from tests.support import openfast_samples as samples
 from tests.support.map_samples import SAMPLE, WATER, equal, mooring
 

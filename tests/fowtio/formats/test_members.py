@@ -14,9 +14,9 @@ from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.hydro.wamit import read_wamit, write_wamit
 from fowtio.study.building.operating_points import assemble_study
-from model.hydro.coefficients import excitation_at, radiation_at
-from model.hydro.strip.drag import drag_members
-from model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.coefficients import excitation_at, radiation_at
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.hydro.strip.inertia import inertia_elements
 from tests.support import openfast_samples as samples
 
 BRACES = tuple(str(n) for n in (11, 12, 13, 17, 18, 19, 20, 21, 22))

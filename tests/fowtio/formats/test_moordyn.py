@@ -8,7 +8,7 @@ from fowtio.formats.deck.coverage.entries import input_coverage, omissions
 from fowtio.formats.mooring.common import DYNAMICS
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn, write_moordyn
 from fowtio.resources import case_folder
-from model.mooring.system import MooringSystem, line_profiles, mooring_state
+from fowtio_model.mooring.system import MooringSystem, line_profiles, mooring_state
 from tests.support.map_samples import WATER, equal
 from tests.support.map_samples import mooring as map_sample
 from tests.support.moordyn_samples import V1, V2

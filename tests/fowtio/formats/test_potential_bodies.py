@@ -10,10 +10,10 @@ import fowtio
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.deck.qtf import deck_drift, deck_sum_forces
 from fowtio.resources import case_folder
-from model.hydro.bodies import HydroBody, body_motions
-from model.hydro.coefficients import excitation_at, radiation_at
-from model.hydro.drag.linearisation import QuadraticDamping
-from model.turbine.structure.contributions import hydrostatic_contribution
+from fowtio_model.hydro.bodies import HydroBody, body_motions
+from fowtio_model.hydro.coefficients import excitation_at, radiation_at
+from fowtio_model.hydro.drag.linearisation import QuadraticDamping
+from fowtio_model.turbine.structure.contributions import hydrostatic_contribution
 from tests.support import openfast_samples as samples
 from tests.support.potential_cases import (
     CASES,

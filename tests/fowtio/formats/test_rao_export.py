@@ -16,8 +16,8 @@ from fowtio.cli import app
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.results import read_results, write_netcdf
-from model.conventions import PLATFORM_DOFS
-from model.hydro.coefficients import HydroCoefficients
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.hydro.coefficients import HydroCoefficients
 from tests.support.bare_hull import bare_hull
 from validation.tools.third_party import SHARED
 

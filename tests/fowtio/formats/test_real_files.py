@@ -11,9 +11,9 @@ from scipy.io import loadmat
 import fowtio
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.fast7 import read_fast7_lin
-from model.hydro.coefficients import excitation_at, radiation_at
-from model.hydro.evidence import from_long_waves
-from model.turbine.linearisation.mbc import azimuth_average
+from fowtio_model.hydro.coefficients import excitation_at, radiation_at
+from fowtio_model.hydro.evidence import from_long_waves
+from fowtio_model.turbine.linearisation.mbc import azimuth_average
 from tests.support.hydro_samples import assert_equal
 from validation.tools.third_party import SHARED
 

@@ -9,7 +9,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.timeseries import series_problems
-from model.timeseries.measurement import Propagation, wave_spectrum
+from fowtio_model.timeseries.measurement import Propagation, wave_spectrum
 from tests.support.series_samples import VALUES, bladed, hawc2
 from validation.tools.third_party import SHARED
 

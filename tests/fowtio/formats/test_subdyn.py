@@ -15,9 +15,9 @@ from fowtio.formats.deck.coverage.entries import input_coverage
 from fowtio.formats.deck.subdyn import read_subdyn
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.recording import recording
-from model.conventions import rigid_mass
-from model.hull.frame import Beam, BeamFrame, Hinge
-from model.hull.sections import tube_section
+from fowtio_model.conventions import rigid_mass
+from fowtio_model.hull.frame import Beam, BeamFrame, Hinge
+from fowtio_model.hull.sections import tube_section
 from validation.scripts.elastic_hull import CASE
 
 STAYS = Path(__file__).with_name("stays.dat").read_text()

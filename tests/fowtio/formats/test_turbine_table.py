@@ -7,7 +7,7 @@ import pytest
 
 from fowtio.errors import FormatError
 from fowtio.formats.turbine_table import read_turbine_table
-from model.turbine.linearisation.table import turbine_at
+from fowtio_model.turbine.linearisation.table import turbine_at
 from tests.support.turbine_table_samples import point, text
 
 

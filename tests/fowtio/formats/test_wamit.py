@@ -18,7 +18,7 @@ from fowtio.formats.hydro.wamit import (
     read_wamit_radiation,
     write_wamit,
 )
-from model.conventions import weight_stiffness
+from fowtio_model.conventions import weight_stiffness
 from tests.support.hydro_samples import (
     assert_equal,
     flips,

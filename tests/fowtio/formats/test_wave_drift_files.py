@@ -8,7 +8,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.qtf import deck_drift, deck_sum_forces, file_forces
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
-from model.hydro.qtf import QTF
+from fowtio_model.hydro.qtf import QTF
 from tests.support import openfast_samples as samples
 from tests.support.hydro_samples import put, synthetic
 from tests.support.hydro_writers import ah1_text, lis_text, qtf_text

@@ -8,7 +8,7 @@ from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.site import load_site
 from fowtio.study.load_case_table import read_load_cases
-from model.environment.sea import SeaState
+from fowtio_model.environment.sea import SeaState
 
 
 @pytest.fixture(scope="module")

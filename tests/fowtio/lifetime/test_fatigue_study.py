@@ -24,14 +24,14 @@ from fowtio.lifetime.site_checks import site_alerts
 from fowtio.lifetime.verdict.study import fatigue_study, tower_section
 from fowtio.study.building.model import build
 from fowtio.study.load_cases import Parked
-from model.conventions import HOURS_PER_YEAR
-from model.environment.metocean.bins import binned_states
-from model.environment.metocean.joint_distribution import sample
-from model.environment.sea import SeaState, breaking_height, moments
-from model.loads.fatigue import TubeSection, bending_directions, moments_around
-from model.loads.lifetime import lifetime_damage
-from model.loads.resultants import BASE_MOMENT, directional_factors
-from model.loads.sn_curves import sn_curve
+from fowtio_model.conventions import HOURS_PER_YEAR
+from fowtio_model.environment.metocean.bins import binned_states
+from fowtio_model.environment.metocean.joint_distribution import sample
+from fowtio_model.environment.sea import SeaState, breaking_height, moments
+from fowtio_model.loads.fatigue import TubeSection, bending_directions, moments_around
+from fowtio_model.loads.lifetime import lifetime_damage
+from fowtio_model.loads.resultants import BASE_MOMENT, directional_factors
+from fowtio_model.loads.sn_curves import sn_curve
 from validation.scripts.dirlik import spectral_errors, stress_spectrum
 
 pytestmark = pytest.mark.extended

@@ -15,8 +15,8 @@ from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
 from fowtio.lifetime.verdict.deficits import CORRECTION, DEFICITS, OPENFAST
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.study.line_strength import LineSpecification
-from model.loads.fatigue import TubeSection
-from model.loads.resultants import COMPONENTS
+from fowtio_model.loads.fatigue import TubeSection
+from fowtio_model.loads.resultants import COMPONENTS
 from tests.support import ROOT
 from tests.support.models import shared_model
 

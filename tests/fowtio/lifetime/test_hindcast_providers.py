@@ -9,7 +9,7 @@ from fowtio.formats.metocean.record import METOCEAN, read_metocean
 from fowtio.formats.registry import recognise
 from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.sources import read_cases
-from model.environment.sea import wave_spectrum
+from fowtio_model.environment.sea import wave_spectrum
 
 HOURS = pd.date_range("2020-01-01", periods=12, freq="h")
 NORA3 = """#NORA3_wind_wave;LONGITUDE:3.0;LATITUDE:57.0

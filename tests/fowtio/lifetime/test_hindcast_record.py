@@ -7,8 +7,8 @@ import xarray as xr
 
 from fowtio.errors import FowtioError
 from fowtio.lifetime.sources import read_cases
-from model.environment.sea import wave_spectrum
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.sea import wave_spectrum
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 RECORD = """time,ws10 (kn),wind from direction,hs,hs_sea,tp_sea,thq_sea,\
 Swell Hs,Swell Tp,Swell direction,Current speed (cm/s),Current direction

@@ -17,8 +17,8 @@ from fowtio.lifetime.hindcast.extremes import contour_cases
 from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.site import load_site, write_site
 from fowtio.lifetime.sources import read_cases
-from model.environment.metocean.bins import binned_states, expected_sea
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.environment.metocean.bins import binned_states, expected_sea
+from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,

@@ -14,8 +14,8 @@ from fowtio.lifetime.interpolation.sampling import Measure, SolvedRows
 from fowtio.lifetime.response_to_seas import EDGES, HEADINGS, Gains, gains
 from fowtio.lifetime.streaming import Row
 from fowtio.lifetime.verdict.report import fatigue_document
-from model.environment.sea import jonswap_spectra, wave_spectrum
-from model.loads.statistics import moment_statistics
+from fowtio_model.environment.sea import jonswap_spectra, wave_spectrum
+from fowtio_model.loads.statistics import moment_statistics
 
 pytestmark = pytest.mark.extended
 

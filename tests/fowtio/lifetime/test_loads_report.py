@@ -21,8 +21,8 @@ from fowtio.lifetime.verdict.plan import coverage
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.results.inputs import provenance_of
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
-from model.loads.contemporaneous import channel_covariance
-from model.values import leaves
+from fowtio_model.loads.contemporaneous import channel_covariance
+from fowtio_model.values import leaves
 from tests.support.models import shared_model
 from validation.scripts.events import IN_GUST
 

@@ -15,9 +15,9 @@ from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.settings import LineSpecification, read_line_strength
 from fowtio.lifetime.moorings.strength import line_strengths
 from fowtio.lifetime.verdict.report import fatigue_document
-from model.dynamics.equilibrium import FreeDrift
-from model.loads.fatigue import SECONDS_PER_YEAR
-from model.mooring.network import subsystem
+from fowtio_model.dynamics.equilibrium import FreeDrift
+from fowtio_model.loads.fatigue import SECONDS_PER_YEAR
+from fowtio_model.mooring.network import subsystem
 from tests.support import ROOT
 from tests.support.models import shared_model
 

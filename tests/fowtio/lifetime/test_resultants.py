@@ -13,16 +13,16 @@ from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.checks import loads_alerts
 from fowtio.results.tables import summary
-from model.environment.sea import SeaState
-from model.loads.channels import channel_mean, join_outputs
-from model.loads.extremes import expected_deviations, upcrossing_rate
-from model.loads.fatigue import SECONDS_PER_YEAR
-from model.loads.lifetime import channel_moments, combined
-from model.loads.non_gaussian import channel_shape
-from model.loads.periodic import Harmonics
-from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
-from model.loads.rotating import RotatingLoads
-from model.loads.statistics import stack, statistics
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.loads.channels import channel_mean, join_outputs
+from fowtio_model.loads.extremes import expected_deviations, upcrossing_rate
+from fowtio_model.loads.fatigue import SECONDS_PER_YEAR
+from fowtio_model.loads.lifetime import channel_moments, combined
+from fowtio_model.loads.non_gaussian import channel_shape
+from fowtio_model.loads.periodic import Harmonics
+from fowtio_model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
+from fowtio_model.loads.rotating import RotatingLoads
+from fowtio_model.loads.statistics import stack, statistics
 from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended

@@ -16,7 +16,7 @@ from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.contours.study import contour_study
 from fowtio.lifetime.site import load_site, site_text, write_site
 from fowtio.study.schemas.schema import shipped_files
-from model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
+from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
 
 pytestmark = pytest.mark.extended
 

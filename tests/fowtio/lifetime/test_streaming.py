@@ -22,7 +22,7 @@ from fowtio.lifetime.load_table import load_table
 from fowtio.lifetime.streaming import Work, solve_rows
 from fowtio.parallel import workers
 from fowtio.progress import sent_to
-from model.values import fingerprint
+from fowtio_model.values import fingerprint
 from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended

@@ -13,12 +13,12 @@ from fowtio.alerts import ATTENTION, FAILED, PASSED
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.tower import tower_stations
 from fowtio.study.study_file import DESIGN_BASIS
-from model.loads.fatigue import TubeSection, stress_moments
-from model.loads.markov import markov_matrix
-from model.loads.periodic import Harmonics
-from model.loads.statistics import moment_statistics, stack, with_periodic, with_range_factor
-from model.loads.synthesis import range_factor
-from model.loads.tower_profile import equal_tube, evaluated_stations, interpolated_loads
+from fowtio_model.loads.fatigue import TubeSection, stress_moments
+from fowtio_model.loads.markov import markov_matrix
+from fowtio_model.loads.periodic import Harmonics
+from fowtio_model.loads.statistics import moment_statistics, stack, with_periodic, with_range_factor
+from fowtio_model.loads.synthesis import range_factor
+from fowtio_model.loads.tower_profile import equal_tube, evaluated_stations, interpolated_loads
 from tests.support.models import shared_model
 from validation.scripts import hawc2, tower_sections
 from validation.tools.gaussian import gaussian_histories

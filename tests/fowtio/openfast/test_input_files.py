@@ -21,10 +21,10 @@ from fowtio.openfast.runs import Plan, find_program, reference_table, run_all, w
 from fowtio.progress import sent_to
 from fowtio.resources import case_folder
 from fowtio.study.study_file import load
-from model.conventions import PLATFORM_DOFS
-from model.mooring.system import mooring_state
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
 from tests.support import ROOT
 from tests.support.folders import change
 

@@ -18,7 +18,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.resources import case_folder
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import LinearisationEntry
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 from tests.support import ROOT
 from tests.support.models import shared_model, with_matrices
 

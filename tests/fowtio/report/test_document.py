@@ -23,7 +23,7 @@ from fowtio.report.terminal import to_text
 from fowtio.validation.criteria import PREDICTION, Check
 from fowtio.validation.overview import heat_map, tolerances
 from fowtio.validation.results import Case
-from model.timeseries.sampling import SamplingError
+from fowtio_model.timeseries.sampling import SamplingError
 from tests.support.browser import needs_chromium
 
 

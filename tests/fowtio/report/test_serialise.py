@@ -9,7 +9,7 @@ import pytest
 
 from fowtio.report.document import Document
 from fowtio.report.serialise import plain
-from model.describe import internal, quantity, reported
+from fowtio_model.describe import internal, quantity, reported
 
 
 @dataclass(frozen=True, kw_only=True)

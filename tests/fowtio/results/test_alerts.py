@@ -20,10 +20,10 @@ from fowtio.report.html import alerts_html
 from fowtio.results.checks import all_alerts, operating_point_alerts, table_alerts
 from fowtio.results.checks.registry import CHECKS, run_checks
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
-from model.environment.sea import breaking_height
-from model.system.limit_cycle import drag_damping_ratio
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.environment.sea import breaking_height
+from fowtio_model.system.limit_cycle import drag_damping_ratio
 from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended

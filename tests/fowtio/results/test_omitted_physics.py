@@ -16,7 +16,7 @@ from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
 from fowtio.results.tables import conditions
 from fowtio.study.design_physics import with_design_physics
-from model.loads.resultants import OFFSET
+from fowtio_model.loads.resultants import OFFSET
 from validation.tools.third_party import SHARED
 
 

@@ -18,7 +18,7 @@ from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.hull import mesh_hull
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.scene.panels import MAX_PANELS, displaced_volume, normals
-from model.hydro.strip.members import Members
+from fowtio_model.hydro.strip.members import Members
 
 BARGE = barge_mesh(60.0, 40.0, 6.0, moonpool=10.0, size=10.0)
 VOLUME = (60 * 40 - 10 * 10) * 6.0  # m³, 0.8 % less than that of the OC4 floater

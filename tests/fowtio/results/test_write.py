@@ -38,9 +38,9 @@ from fowtio.results.report.run import write_results
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
 from fowtio.study.building.operating_points import assemble_study
-from model.environment.sea import SeaState
-from model.frequencies import integration_weights
-from model.hydro.coefficients import infinite_added_mass
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.hydro.coefficients import infinite_added_mass
 from tests.support.browser import FITS, looked_at, needs_chromium
 
 pytestmark = pytest.mark.extended

@@ -9,8 +9,8 @@ import fowtio
 from fowtio.events import OperatingGust, Release, Shutdown, UniformWind, WindStep
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.wind_files import read_uniform_wind
-from model.environment.wind import gust_magnitude, operating_gust
-from model.timeseries.decay import free_decay
+from fowtio_model.environment.wind import gust_magnitude, operating_gust
+from fowtio_model.timeseries.decay import free_decay
 from validation.scripts import events
 
 REQUIRED = 0.1  # the accuracy that is required of events

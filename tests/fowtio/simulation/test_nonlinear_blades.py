@@ -8,9 +8,9 @@ import pytest
 import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.results.simulation import analysed_case, write_simulation_of
-from model.conventions import PLATFORM_DOFS
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
 from tests.support.models import shared_model
 from validation.tools.scorecard.paired import paired_cases, score_record
 
@@ -64,7 +64,7 @@ def test_the_thrust_of_a_chosen_rotor_table_is_not_replaced(model, monkeypatch):
 @pytest.mark.slow
 def test_lulls_beyond_the_rotor_table_converge(oc4_folder, monkeypatch):
     model = fowtio.build(oc4_folder.parent / "scorecard" / "semi_15mw" / "study.fowt")
-    monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_PASSES", 15)
+    monkeypatch.setattr("fowtio_model.dynamics.harmonic_balance.MAX_PASSES", 15)
     cut_in = replace(GENTLE, wind_speed=3.0, turbulence="A")
     series = fowtio.simulate(model, cut_in, duration=300.0)
     tip_speed = series.channel("RotSpeed") * np.pi / 30 * model.rotor.diameter / 2
@@ -79,7 +79,7 @@ def test_a_record_of_a_rotor_at_an_unknown_azimuth_is_flagged(model, tmp_path, a
 
 
 def test_passes_that_do_not_converge_are_an_error(model, monkeypatch):
-    monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_PASSES", 1)
+    monkeypatch.setattr("fowtio_model.dynamics.harmonic_balance.MAX_PASSES", 1)
     with pytest.raises(fowtio.ModelError, match="does not converge"):
         fowtio.simulate(model, "storm", duration=200.0)
 

@@ -20,8 +20,8 @@ from fowtio.study import from_files, linearised_floater
 from fowtio.study.estimates import Sourced, depth_of_moorings
 from fowtio.study.from_files import write_files_study
 from fowtio.study.turbine.linearised.counterpart import Counterpart
-from model.hydro.drag.elements import no_drag
-from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
+from fowtio_model.hydro.drag.elements import no_drag
+from fowtio_model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
 from tests.support.folders import change, flat_copy
 from tests.support.locked_linearisations import copy_deck, linearise, stored_linearisation
 from tests.support.models import shared_model

@@ -21,9 +21,9 @@ from fowtio.results.report.figures import drawings
 from fowtio.results.report.run import write_results
 from fowtio.study.from_files import write_files_study
 from fowtio.study.turbine.lin_files import LinFiles
-from model.dynamics.force import ConstantMatrices
-from model.system.assemble import natural_modes
-from model.turbine.linearisation.turbine import (
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.system.assemble import natural_modes
+from fowtio_model.turbine.linearisation.turbine import (
     fixed_frame,
     input_columns,
     mechanical_dofs,

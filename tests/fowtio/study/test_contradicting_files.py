@@ -19,9 +19,9 @@ from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from fowtio.formats.openfast.discon import read_discon
 from fowtio.resources import case_folder
 from fowtio.study.turbine.lin_files import deck_beside
-from model.hydro.coefficients import excitation_at, headings_cover
-from model.hydro.interpolation import completed_by_symmetry
-from model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.hydro.coefficients import excitation_at, headings_cover
+from fowtio_model.hydro.interpolation import completed_by_symmetry
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
 
 OC4 = case_folder("oc4_deepcwind")
 INPUT = OC4 / "input"

@@ -16,7 +16,7 @@ from fowtio.formats.deck.coverage.entries import omissions
 from fowtio.formats.openfast.edit import set_values
 from fowtio.resources import case_folder
 from fowtio.study.from_files import write_files_study
-from model.values import differences
+from fowtio_model.values import differences
 from tests.support.folders import change, flat_copy
 from tests.support.models import shared_model
 from validation.tools.third_party import SHARED

@@ -19,11 +19,11 @@ from fowtio.study.turbine.lin_files import LinFiles
 from fowtio.study.turbine.linearised.masses import Candidates
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine
-from model.conventions import PLATFORM_DOFS
-from model.turbine.linearisation.turbine import mechanical_dofs
-from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import condense
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.linearisation.turbine import mechanical_dofs
+from fowtio_model.turbine.structure.matrices import elastodyn_mass, structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.turbine import condense
 from tests.support import ROOT
 from tests.support.fast7_samples import DOF_NAMES, fast7_model, fast7_text
 from validation.tools.third_party import SHARED

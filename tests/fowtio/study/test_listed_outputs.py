@@ -11,8 +11,8 @@ import pytest
 import fowtio
 from fowtio.errors import CaseError
 from fowtio.study.turbine.lin_files import LinFiles
-from model.turbine.linearisation.mean_load import AERODYNAMIC_THRUST, SHAFT_THRUST
-from model.turbine.linearisation.turbine import fixed_frame, mechanical_dofs, output_index
+from fowtio_model.turbine.linearisation.mean_load import AERODYNAMIC_THRUST, SHAFT_THRUST
+from fowtio_model.turbine.linearisation.turbine import fixed_frame, mechanical_dofs, output_index
 from tests.support import ROOT
 from tests.support.models import with_matrices
 

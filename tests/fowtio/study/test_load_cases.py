@@ -15,7 +15,7 @@ from fowtio.study.load_case_table import Conditions, read_load_cases
 from fowtio.study.load_cases import Parked, load_case_row
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
-from model.environment.sea import moments, wave_spectrum
+from fowtio_model.environment.sea import moments, wave_spectrum
 
 TABLE = """DLC,WindSpeed [m/s],Turbulence,Hs (m),Tp,WaveDir,Hours,Safety,Turbine,YawError
 1.2,8,B,1.5,7.5,30,1200,0,,

@@ -15,10 +15,10 @@ from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.errors import CaseError, FormatError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.results.checks import operating_point_alerts
-from model.conventions import PLATFORM_DOFS
-from model.turbine.structure.matrices import structural_matrices
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import condense
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.turbine.structure.matrices import structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.turbine import condense
 from tests.support import ROOT
 from tests.support.fast7_samples import DOF_NAMES, fast7_model, fast7_text
 from tests.support.models import shared_model

@@ -17,8 +17,8 @@ from fowtio.formats.openfast.edit import set_values
 from fowtio.results.checks import model_alerts
 from fowtio.study.parts import RotorEntry
 from fowtio.study.study_file import LinearisationEntry
-from model.catalogue import design_channels
-from model.turbine.aero.blade_element import rotor_loads
+from fowtio_model.catalogue import design_channels
+from fowtio_model.turbine.aero.blade_element import rotor_loads
 from tests.support import ROOT
 from tests.support.models import shared_model, with_matrices
 

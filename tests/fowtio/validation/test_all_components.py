@@ -6,9 +6,9 @@ import numpy as np
 import pytest
 
 import fowtio
-from model.loads.sections import ExtraOutputs
-from model.turbine.aero.aerodynamics import Parked
-from model.turbine.structure.channels import YAW_BEARING_FORCES
+from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.structure.channels import YAW_BEARING_FORCES
 from tests.support.models import shared_model, with_matrices
 from validation.scripts.all_components import (
     CASES,

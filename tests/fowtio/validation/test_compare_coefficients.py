@@ -12,8 +12,8 @@ from fowtio.cli import app
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
-from model.conventions import weight_stiffness
-from model.hydro.differences import coefficient_differences
+from fowtio_model.conventions import weight_stiffness
+from fowtio_model.hydro.differences import coefficient_differences
 from tests.support import ROOT
 from tests.support.hydro_samples import synthetic
 from tests.support.hydro_writers import ah1_text, orcaflex_text, seen_from

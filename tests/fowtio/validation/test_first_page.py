@@ -12,7 +12,7 @@ from fowtio.validation.differences import case_remark, difference_text, relative
 from fowtio.validation.groups import group_verdicts
 from fowtio.validation.overview import case_overview
 from fowtio.validation.results import SPECTRA, ChannelComparison, ChannelErrors, Validation
-from model.timeseries.sampling import SamplingError
+from fowtio_model.timeseries.sampling import SamplingError
 
 SIGMA = Check(stage=PREDICTION, channel="PtfmSurge", quantity="std", error=0.049, tolerance=0.1)
 MEAN = replace(SIGMA, quantity="mean", error=6.3)

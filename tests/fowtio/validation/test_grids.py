@@ -14,7 +14,7 @@ from fowtio.formats.openfast.turbsim_text import read_nominal_wind
 from fowtio.openfast.runs import Plan, write_runs
 from fowtio.validation.reference.wind_field import record_settings
 from fowtio.validation.wave_grid import interpolation_gain
-from model.environment.wind_grid import POINTS
+from fowtio_model.environment.wind_grid import POINTS
 from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 

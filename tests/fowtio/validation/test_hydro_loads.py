@@ -8,7 +8,7 @@ import pytest
 import fowtio
 from fowtio.study.references import Reference
 from fowtio.validation.hydro_loads import _integrated_angular_velocity, differing_loads, load_causes
-from model.catalogue import (
+from fowtio_model.catalogue import (
     FIRST_ORDER,
     HYDRO_LOADS,
     HYDROSTATICS,

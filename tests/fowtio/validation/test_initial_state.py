@@ -8,9 +8,9 @@ import pytest
 import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.openfast.output import write_outb
-from model.dynamics.force import ConstantMatrices, Force, LinearTerms
-from model.dynamics.harmonic_balance import LeadIn, solve_periodic
-from model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.dynamics.force import ConstantMatrices, Force, LinearTerms
+from fowtio_model.dynamics.harmonic_balance import LeadIn, solve_periodic
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
 from tests.support.models import shared_model
 from validation.scripts.planted_causes import agreeing_study
 

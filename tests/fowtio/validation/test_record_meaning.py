@@ -20,8 +20,8 @@ from fowtio.openfast.turbsim import _FORM
 from fowtio.validation.inference.names import case_names
 from fowtio.validation.inference.report import origins_table
 from fowtio.validation.inference.study import infer_study
-from model.timeseries.estimation import estimate
-from model.timeseries.measurement import wave_spectrum
+from fowtio_model.timeseries.estimation import estimate
+from fowtio_model.timeseries.measurement import wave_spectrum
 
 needs_turbsim = pytest.mark.skipif(not shutil.which("turbsim"), reason="needs TurbSim")
 TIME = np.arange(0.0, 600.0, 0.5)

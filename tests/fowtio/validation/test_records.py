@@ -21,8 +21,8 @@ from fowtio.validation.reference.records import reference_records
 from fowtio.validation.replay import responses
 from fowtio.validation.replay.record_checks import _Channel
 from fowtio.validation.study import validate_records, validate_study
-from model.environment.sea import SeaState, wave_spectrum
-from model.timeseries.recognition import flat_band, sinusoid, turbulence_class
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.timeseries.recognition import flat_band, sinusoid, turbulence_class
 from validation.tools.third_party import SHARED
 
 STEP = 0.25

@@ -17,7 +17,7 @@ from fowtio.validation.differences import percent
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
-from model.timeseries.sampling import SamplingError
+from fowtio_model.timeseries.sampling import SamplingError
 from tests.support import ROOT
 from validation.tools.third_party import SHARED
 

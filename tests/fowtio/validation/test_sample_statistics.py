@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from fowtio.validation.reference.sample_statistics import pooled_statistics, sample_statistics
-from model.loads.fatigue import wohler_exponents
+from fowtio_model.loads.fatigue import wohler_exponents
 
 
 def test_records_count_by_their_duration():

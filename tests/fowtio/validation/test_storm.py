@@ -13,7 +13,7 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference
-from model.environment.sea import wave_spectrum
+from fowtio_model.environment.sea import wave_spectrum
 
 pytestmark = pytest.mark.extended
 

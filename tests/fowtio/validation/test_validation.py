@@ -14,9 +14,9 @@ from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.differences import case_remark
 from fowtio.validation.replay import transfer
 from fowtio.validation.replay.responses import ReplayError
-from model.dynamics.force import ConstantMatrices
-from model.environment.airy import wavenumber
-from model.timeseries.reconstruct import driven_by
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.timeseries.reconstruct import driven_by
 
 STEP, SECONDS, DISCARD = 0.5, 3000.0, 500.0
 CHANNELS = {

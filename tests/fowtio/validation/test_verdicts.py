@@ -17,8 +17,8 @@ from fowtio.validation.criteria import (
     judged_together,
     without_unresolved,
 )
-from model.conventions import PLATFORM_DOFS
-from model.timeseries.sampling import SamplingError, log_standard_error
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.timeseries.sampling import SamplingError, log_standard_error
 
 
 def check(error, width, stage=PREDICTION, channel="PtfmSurge"):

@@ -9,8 +9,8 @@ import pytest
 from fowtio.formats.openfast.turbsim import WindField
 from fowtio.validation.reference import rotor_wind
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
-from model.environment.rotor_wind import rotor_sensitivity
-from model.turbine.structure.frame import Frame
+from fowtio_model.environment.rotor_wind import rotor_sensitivity
+from fowtio_model.turbine.structure.frame import Frame
 
 
 @pytest.fixture

@@ -1,1 +1,1 @@
-"""Tests of `model.dynamics`."""
+"""Tests of `fowtio_model.dynamics`."""

@@ -5,13 +5,13 @@ from dataclasses import dataclass, replace
 import numpy as np
 import pytest
 
-from model.dynamics.chain import levels
-from model.dynamics.coupled import OnBody, Part, solve_coupled
-from model.dynamics.equilibrium import equilibrium
-from model.dynamics.excitation import calm
-from model.dynamics.force import ConstantMatrices, Force, LinearisedForce, LinearTerms
-from model.dynamics.settings import Settings
-from model.dynamics.solve import solve
+from fowtio_model.dynamics.chain import levels
+from fowtio_model.dynamics.coupled import OnBody, Part, solve_coupled
+from fowtio_model.dynamics.equilibrium import equilibrium
+from fowtio_model.dynamics.excitation import calm
+from fowtio_model.dynamics.force import ConstantMatrices, Force, LinearisedForce, LinearTerms
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.dynamics.solve import solve
 
 OMEGA = np.linspace(0.1, 3.0, 40)
 SEA = replace(calm(OMEGA, [0.0, 1.0]), wave_spectrum=np.exp(-((OMEGA - [[1.0], [1.5]]) ** 2)))

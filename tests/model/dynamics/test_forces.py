@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 from scipy.optimize import brentq
 
-from model.dynamics.dofs import RigidMotion
-from model.dynamics.equilibrium import NoEquilibrium, equilibrium
-from model.dynamics.excitation import calm
-from model.dynamics.force import ConstantMatrices, Force, LinearisedForce, LinearTerms
-from model.dynamics.settings import Settings
-from model.dynamics.solve import solve
-from model.hydro.drag.forces import MorisonDrag
+from fowtio_model.dynamics.dofs import RigidMotion
+from fowtio_model.dynamics.equilibrium import NoEquilibrium, equilibrium
+from fowtio_model.dynamics.excitation import calm
+from fowtio_model.dynamics.force import ConstantMatrices, Force, LinearisedForce, LinearTerms
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.dynamics.solve import solve
+from fowtio_model.hydro.drag.forces import MorisonDrag
 
 X = ("mass.x",)
 M, C, K = 2.0, 0.5, 3.0

@@ -5,7 +5,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from model.conventions import (
+from fowtio_model.conventions import (
     DOF_UNITS,
     PLATFORM_DOFS,
     freeze,

@@ -4,9 +4,9 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model.dynamics import harmonic_balance
-from model.dynamics.force import ConstantMatrices, Force, LinearTerms, NonlinearForce
-from model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.dynamics import harmonic_balance
+from fowtio_model.dynamics.force import ConstantMatrices, Force, LinearTerms, NonlinearForce
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
 
 DOFS = ("heave",)
 PERIOD = 2000.0  # s

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.dynamics.linalg import solve_elementwise
+from fowtio_model.dynamics.linalg import solve_elementwise
 
 
 def lapack(matrix, right):

@@ -1,1 +1,1 @@
-"""Tests of `model.environment`."""
+"""Tests of `fowtio_model.environment`."""

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from matplotlib.path import Path
 from scipy import stats
 
-from model.environment.metocean.contours import (
+from fowtio_model.environment.metocean.contours import (
     crest,
     exceedance_probability,
     highest_density_contour,
@@ -22,7 +22,7 @@ from model.environment.metocean.contours import (
     sampled_contour,
     wind_factor,
 )
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,

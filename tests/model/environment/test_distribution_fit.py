@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 from scipy import stats
 
-from model.environment.metocean.contours import crest, reliability_index
-from model.environment.metocean.fit import (
+from fowtio_model.environment.metocean.contours import crest, reliability_index
+from fowtio_model.environment.metocean.fit import (
     Fit,
     VariableForm,
     bootstrap,
@@ -15,7 +15,7 @@ from model.environment.metocean.fit import (
     fit_variable,
     site_forms,
 )
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,

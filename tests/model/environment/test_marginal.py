@@ -5,8 +5,8 @@ import pytest
 from scipy.special import gamma, ndtr
 
 from fowtio.lifetime.site import load_site
-from model.environment.metocean.contours import reliability_index
-from model.environment.metocean.joint_distribution import (
+from fowtio_model.environment.metocean.contours import reliability_index
+from fowtio_model.environment.metocean.joint_distribution import (
     marginal_mean,
     marginal_return_value,
     sample,

@@ -8,13 +8,13 @@ import numpy as np
 import pytest
 from scipy.integrate import quad
 
-from model.environment.rotor_wind import (
+from fowtio_model.environment.rotor_wind import (
     ParkedSensitivity,
     RotorSensitivity,
     rotor_sensitivity,
     rotor_spectra,
 )
-from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
+from fowtio_model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 
 OMEGA = 2 * np.pi * np.geomspace(1e-3, 1.5, 200)
 

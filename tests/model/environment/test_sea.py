@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from scipy.integrate import quad
 from scipy.special import gamma as gamma_function
 
-from model.environment.airy import wave_kinematics, wavenumber
-from model.environment.sea import (
+from fowtio_model.environment.airy import wave_kinematics, wavenumber
+from fowtio_model.environment.sea import (
     SeaState,
     breaking_height,
     default_gamma,

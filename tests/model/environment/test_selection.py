@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 from scipy import stats
 
-from model.environment.metocean.kriging import fit_kriging
-from model.environment.metocean.selection import (
+from fowtio_model.environment.metocean.kriging import fit_kriging
+from fowtio_model.environment.metocean.selection import (
     calibrated_weights,
     estimated_sum,
     minimax_sizes,
@@ -15,8 +15,8 @@ from model.environment.metocean.selection import (
     proportional_sample,
     representatives,
 )
-from model.environment.sea import SeaState, equivalent_sea, moments, wave_spectrum
-from model.loads.short_term import time_above
+from fowtio_model.environment.sea import SeaState, equivalent_sea, moments, wave_spectrum
+from fowtio_model.loads.short_term import time_above
 
 
 def test_kriging_finds_the_coordinates_that_matter():

@@ -7,7 +7,7 @@ import pytest
 from scipy.integrate import quad
 from scipy.special import gamma
 
-from model.environment.wind import (
+from fowtio_model.environment.wind import (
     WindState,
     coherence_rate,
     standard_deviation,

@@ -1,1 +1,1 @@
-"""Tests of `model.hull`."""
+"""Tests of `fowtio_model.hull`."""

@@ -9,28 +9,31 @@ from scipy.integrate import trapezoid
 from scipy.linalg import eigh
 
 from fowtio.formats.deck.subdyn import read_subdyn
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.excitation import calm
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import AttachedMass, ElasticHull, SectionLoad
-from model.hull.frame import Beam, BeamFrame, beam_axes
-from model.hull.loads import HullLoads
-from model.hull.sections import BeamSection, rigid_section, tube_section
-from model.hull.stress import stress_channels
-from model.hydro.coefficients import of_members
-from model.hydro.drag.elements import no_drag
-from model.hydro.strip.drag import drag_members
-from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import Joint, Members, StripMember
-from model.loads.channels import channel_response
-from model.loads.members import MemberLoads
-from model.sizing import families
-from model.sizing.frame import hull_with_frame
-from model.system.assemble import assemble, equilibrium, natural_modes
-from model.system.response import solve
-from model.turbine.structure.contributions import hydrostatic_contribution, platform_contribution
-from model.turbine.structure.turbine import TurbineMatrices
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.excitation import calm
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.rigid_body import RigidBody, joined
+from fowtio_model.hull.elastic import AttachedMass, ElasticHull, SectionLoad
+from fowtio_model.hull.frame import Beam, BeamFrame, beam_axes
+from fowtio_model.hull.loads import HullLoads
+from fowtio_model.hull.sections import BeamSection, rigid_section, tube_section
+from fowtio_model.hull.stress import stress_channels
+from fowtio_model.hydro.coefficients import of_members
+from fowtio_model.hydro.drag.elements import no_drag
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.strip.members import Joint, Members, StripMember
+from fowtio_model.loads.channels import channel_response
+from fowtio_model.loads.members import MemberLoads
+from fowtio_model.sizing import families
+from fowtio_model.sizing.frame import hull_with_frame
+from fowtio_model.system.assemble import assemble, equilibrium, natural_modes
+from fowtio_model.system.response import solve
+from fowtio_model.turbine.structure.contributions import (
+    hydrostatic_contribution,
+    platform_contribution,
+)
+from fowtio_model.turbine.structure.turbine import TurbineMatrices
 
 STEEL = 210e9, 80.8e9, 7850.0
 RHO, G = 1025.0, 9.80665

@@ -1,1 +1,1 @@
-"""Tests of `model.hydro`."""
+"""Tests of `fowtio_model.hydro`."""

@@ -3,8 +3,8 @@
 import numpy as np
 import pytest
 
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.convolution import convolved_radiation, memory_kernel
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.convolution import convolved_radiation, memory_kernel
 
 # 1/s, N/m: K(t) = LEVEL exp(-RATE t) (1 - RATE t), whose integral is zero as B(0) is
 RATE, LEVEL = (0.5, 3e5)

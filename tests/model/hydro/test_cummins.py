@@ -11,8 +11,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from scipy.integrate import quad
 
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.radiation import (
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.radiation import (
     added_mass_of_damping,
     consistency_text,
     radiation_consistency,

@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from scipy.special import ellipe
 
-from model.conventions import rotation
-from model.hydro.drag.elements import (
+from fowtio_model.conventions import rotation
+from fowtio_model.hydro.drag.elements import (
     DragMembers,
     borgman_coefficients,
     element_motion,

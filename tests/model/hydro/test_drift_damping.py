@@ -5,17 +5,17 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model import fourier
-from model.dynamics.excitation import input_spectra
-from model.dynamics.periodic_record import PeriodicRecord
-from model.environment.sea import SeaState, wave_spectrum
-from model.frequencies import frequency_grid, integration_weights
-from model.hydro.drag.forces import DriftDamping, SplashZoneDrag
-from model.hydro.drag.surface import SurfaceDrag
-from model.hydro.qtf import QTF
-from model.hydro.slow_drift import force_in_record, with_drift_of
-from model.system.assemble import equilibrium
-from model.system.response import solve
+from fowtio_model import fourier
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.frequencies import frequency_grid, integration_weights
+from fowtio_model.hydro.drag.forces import DriftDamping, SplashZoneDrag
+from fowtio_model.hydro.drag.surface import SurfaceDrag
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.hydro.slow_drift import force_in_record, with_drift_of
+from fowtio_model.system.assemble import equilibrium
+from fowtio_model.system.response import solve
 from tests.support.hydro_cases import with_wave_drift
 from tests.support.periodic import periodic_motion
 

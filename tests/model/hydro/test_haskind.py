@@ -5,11 +5,11 @@ definiteness.
 import numpy as np
 import pytest
 
-from model.conventions import MIRROR_XZ, PLATFORM_DOFS, turn_about_z
-from model.environment.airy import wavenumber
-from model.hydro.checks import haskind_ratio
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.far_field import SYMMETRIES, far_field_damping, sector_headings
+from fowtio_model.conventions import MIRROR_XZ, PLATFORM_DOFS, turn_about_z
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.checks import haskind_ratio
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.far_field import SYMMETRIES, far_field_damping, sector_headings
 
 MIRROR_YZ = np.diag([-1.0, 1, 1, 1, -1, -1])
 STEP = np.radians(5.0)

@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.resources import case_folder
-from model.hydro.coefficients import HydroCoefficients, excitation_at
+from fowtio_model.hydro.coefficients import HydroCoefficients, excitation_at
 
 
 def columns(heading, centre=0.0):

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from scipy.signal import resample
 
 from fowtio.formats.hydro.wamit import read_wamit
-from model.conventions import move_force, point_motion, rigid_mass
-from model.hydro.coefficients import (
+from fowtio_model.conventions import move_force, point_motion, rigid_mass
+from fowtio_model.hydro.coefficients import (
     HydroCoefficients,
     excitation_at,
     headings_cover,

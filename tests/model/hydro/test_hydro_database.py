@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from scipy.optimize import brentq
 
-from model.hydro.database import (
+from fowtio_model.hydro.database import (
     HydroDatabase,
     full_matrix,
     heading_map,

@@ -5,8 +5,8 @@ import pytest
 from scipy.special import h2vp
 
 from fowtio.design.hull.panels import revolved
-from model.environment.airy import wavenumber
-from model.hydro.long_waves import hull_flow, still_added_mass, wave_force
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.long_waves import hull_flow, still_added_mass, wave_force
 
 WATER = {"depth": 200.0, "density": 1025.0, "gravity": 9.81}
 

@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 from scipy.special import h1vp, jvp
 
-from model.environment.airy import group_velocity, wavenumber
-from model.hydro.far_field import far_field_drift
+from fowtio_model.environment.airy import group_velocity, wavenumber
+from fowtio_model.hydro.far_field import far_field_drift
 
 G, RADIUS = 9.80665, 5.0
 DIRECTIONS = np.radians(np.arange(0.0, 360.0, 4.0))

@@ -3,9 +3,14 @@
 import numpy as np
 import pytest
 
-from model.conventions import point_motion, weight_stiffness
-from model.environment.airy import group_velocity, wave_kinematics, wavenumber
-from model.hydro.member_qtf import DriftMembers, long_wave_potential, member_drift, scattered_drift
+from fowtio_model.conventions import point_motion, weight_stiffness
+from fowtio_model.environment.airy import group_velocity, wave_kinematics, wavenumber
+from fowtio_model.hydro.member_qtf import (
+    DriftMembers,
+    long_wave_potential,
+    member_drift,
+    scattered_drift,
+)
 
 G, RHO, RADIUS, DEPTH = 9.80665, 1025.0, 5.0, 300.0
 OMEGA = np.linspace(0.3, 1.3, 11)

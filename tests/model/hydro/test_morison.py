@@ -7,14 +7,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from model.conventions import point_motion, rotation
-from model.environment.airy import wavenumber
-from model.hydro.coefficients import excitation_at, of_members, with_members
-from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
-from model.hydro.strip.drag import drag_members
-from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import Joint, Members, StripMember
-from model.hydro.strip.shape import MemberShape, buoyancy
+from fowtio_model.conventions import point_motion, rotation
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.coefficients import excitation_at, of_members, with_members
+from fowtio_model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.hydro.strip.inertia import inertia_elements
+from fowtio_model.hydro.strip.members import Joint, Members, StripMember
+from fowtio_model.hydro.strip.shape import MemberShape, buoyancy
 
 RHO, G, DEPTH = 1025.0, 9.81, 100.0
 WATER = {"density": RHO, "gravity": G, "depth": DEPTH}

@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model import fourier
-from model.conventions import euler_angles
-from model.dynamics.periodic_record import PeriodicRecord
-from model.hydro.drag.elements import no_drag
-from model.hydro.drag.forces import MorisonDrag
-from model.hydro.forces import EulerYawSpring
-from model.system.assemble import equilibrium
+from fowtio_model import fourier
+from fowtio_model.conventions import euler_angles
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.hydro.drag.elements import no_drag
+from fowtio_model.hydro.drag.forces import MorisonDrag
+from fowtio_model.hydro.forces import EulerYawSpring
+from fowtio_model.system.assemble import equilibrium
 from tests.support.periodic import periodic_motion
 
 MASS, STIFFNESS, LINEAR, PUSH, FACTOR = 2.0e6, 8.0e4, 1.2e4, 3.0e4, 4.0e4
@@ -104,7 +104,7 @@ def test_the_linear_part_does_not_change_the_result(body):
 
 
 def test_an_iteration_that_does_not_converge_is_an_error(body, monkeypatch):
-    monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_ITERATIONS", 1)
+    monkeypatch.setattr("fowtio_model.dynamics.harmonic_balance.MAX_ITERATIONS", 1)
     with pytest.raises(ValueError, match="does not converge: heave"):
         heave(body, waves(2.0, 0.2)[0], damping=0.0)
 

@@ -7,18 +7,18 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model import fourier
-from model.dynamics.dofs import RigidMotion
-from model.dynamics.excitation import input_spectra
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
-from model.frequencies import frequency_grid, integration_weights
-from model.hydro.drag.elements import DragMembers, no_drag
-from model.hydro.drag.forces import MorisonDrag
-from model.hydro.drag.linearisation import QuadraticDamping
-from model.hydro.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
-from model.system.assemble import equilibrium
-from model.system.response import solve
+from fowtio_model import fourier
+from fowtio_model.dynamics.dofs import RigidMotion
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.frequencies import frequency_grid, integration_weights
+from fowtio_model.hydro.drag.elements import DragMembers, no_drag
+from fowtio_model.hydro.drag.forces import MorisonDrag
+from fowtio_model.hydro.drag.linearisation import QuadraticDamping
+from fowtio_model.hydro.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
+from fowtio_model.system.assemble import equilibrium
+from fowtio_model.system.response import solve
 from tests.support.periodic import periodic_motion
 
 MASS, OMEGA = 1000.0, 1.0  # kg, rad/s

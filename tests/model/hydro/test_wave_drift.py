@@ -7,10 +7,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.dynamics.excitation import input_spectra
-from model.environment.sea import SeaState
-from model.hydro.qtf import QTF
-from model.hydro.slow_drift import force_in_record, with_drift_of
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.hydro.slow_drift import force_in_record, with_drift_of
 from tests.support.hydro_cases import with_wave_drift
 
 OMEGA = np.linspace(0.002, 1.0, 300)

@@ -1,1 +1,1 @@
-"""Tests of `model.loads`."""
+"""Tests of `fowtio_model.loads`."""

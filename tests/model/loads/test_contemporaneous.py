@@ -3,15 +3,15 @@
 import numpy as np
 import pytest
 
-from model.loads.contemporaneous import (
+from fowtio_model.loads.contemporaneous import (
     MAXIMUM,
     MINIMUM,
     at_extremes,
     expected_contemporaneous,
     sampled_contemporaneous,
 )
-from model.loads.periodic import Harmonics
-from model.loads.statistics import moment_statistics, with_periodic
+from fowtio_model.loads.periodic import Harmonics
+from fowtio_model.loads.statistics import moment_statistics, with_periodic
 
 
 def gaussian(mean, covariance):

@@ -5,9 +5,9 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.loads.counted import counted_statistics, expected_largest
-from model.loads.resultants import OFFSET
-from model.loads.statistics import moment_statistics
+from fowtio_model.loads.counted import counted_statistics, expected_largest
+from fowtio_model.loads.resultants import OFFSET
+from fowtio_model.loads.statistics import moment_statistics
 
 STEP, TIME = 0.125, 0.125 * np.arange(4800)
 

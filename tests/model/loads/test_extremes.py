@@ -5,8 +5,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from model.environment.sea import SeaState, wave_spectrum
-from model.loads.extremes import (
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.loads.extremes import (
     contributions,
     exceedance,
     expected_largest,
@@ -18,7 +18,7 @@ from model.loads.extremes import (
     short_term_fractile,
     upcrossing_rate,
 )
-from model.loads.fatigue import stress_moments
+from fowtio_model.loads.fatigue import stress_moments
 from validation.tools.gaussian import gaussian_histories
 
 

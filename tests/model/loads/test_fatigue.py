@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from scipy.integrate import quad
 from scipy.special import gamma
 
-from model.environment.sea import SeaState, wave_spectrum
-from model.loads.fatigue import (
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.loads.fatigue import (
     RANGE_METHODS,
     TubeSection,
     bending_directions,
@@ -24,7 +24,7 @@ from model.loads.fatigue import (
     range_moment,
     stress_moments,
 )
-from model.loads.sn_curves import (
+from fowtio_model.loads.sn_curves import (
     ENVIRONMENTS,
     SNCurve,
     effective_thickness,

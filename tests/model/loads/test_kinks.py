@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 from scipy.integrate import quad
 
-from model.loads.kinks import kink_range_factor
-from model.mooring.quasi_static import LEVELS
+from fowtio_model.loads.kinks import kink_range_factor
+from fowtio_model.mooring.quasi_static import LEVELS
 
 
 @pytest.mark.parametrize("threshold", [-5.0, 0.0, 1.0])

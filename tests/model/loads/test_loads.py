@@ -5,20 +5,20 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.conventions import attitude, attitude_rate
-from model.dynamics.excitation import input_spectra
-from model.dynamics.force import ConstantMatrices
-from model.environment.sea import SeaState
-from model.environment.wind import WindState
-from model.loads.channels import (
+from fowtio_model.conventions import attitude, attitude_rate
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import WindState
+from fowtio_model.loads.channels import (
     channel_output_matrix,
     channel_response,
     linear_outputs,
     response_spectra,
 )
-from model.mooring.system import mooring_state
-from model.system.response import solve
-from model.turbine.structure.interface import MatrixTurbine
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.system.response import solve
+from fowtio_model.turbine.structure.interface import MatrixTurbine
 
 G = 9.80665
 # Tower and rotor-nacelle assembly of the embedded turbine as OpenFAST 5.0 has them: mass, first and
@@ -123,7 +123,7 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
         + 1j * omega[:, None, None] * turbine.damping
     )
     rest = np.einsum("nij,nj->ni", response.dynamic_stiffness - own, motions)
-    from model.hydro.coefficients import excitation_at
+    from fowtio_model.hydro.coefficients import excitation_at
 
     gap = rest[:, :6] - excitation_at(point.system.hydro, omega, np.array([0.6]))[0]
     axes = attitude(turbine.point[3:6])  # of the base in the mean position

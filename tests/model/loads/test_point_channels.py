@@ -8,9 +8,9 @@ from scipy.spatial.transform import Rotation
 import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.export.fmu.simulation.runner import Runner
-from model.loads.channels import channel_response
-from model.loads.point_channels import point_outputs
-from model.system.points import MovingPoint, Point
+from fowtio_model.loads.channels import channel_response
+from fowtio_model.loads.point_channels import point_outputs
+from fowtio_model.system.points import MovingPoint, Point
 from tests.support import ROOT
 from tests.support.models import shared_model
 

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from scipy.spatial.transform import Rotation
 
-from model.loads.rao_grid import TOLERANCE, SolvedRaos, common_frequencies, motions_of_origin
+from fowtio_model.loads.rao_grid import TOLERANCE, SolvedRaos, common_frequencies, motions_of_origin
 
 
 def oscillator(omega, natural, damping):

@@ -5,10 +5,10 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
-from model import fourier
-from model.loads.extremes import peak_factor
-from model.loads.record_peaks import SlowChannels
-from model.system.closed_loop import SlowRecords
+from fowtio_model import fourier
+from fowtio_model.loads.extremes import peak_factor
+from fowtio_model.loads.record_peaks import SlowChannels
+from fowtio_model.system.closed_loop import SlowRecords
 
 LENGTH, HOUR, RECORDS, HARMONICS, STEPS = 600.0, 3600.0, 1024, 60, 2400
 HERTZ = np.arange(STEPS // 2 + 1) / LENGTH

@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from model.frequencies import integration_weights
-from model.loads.channels import channel_response
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.channels import channel_response
 from tests.support.models import shared_model
 
 

@@ -8,12 +8,12 @@ import numpy as np
 import pytest
 
 from fowtio.analysis.simulation import Realisation, simulate_channels
-from model.loads.channels import channel_response, linear_outputs
-from model.loads.sections import ExtraOutputs, with_extras
-from model.loads.statistics import statistics
-from model.turbine.structure.frame import Frame
-from model.turbine.structure.interface import MatrixTurbine
-from model.turbine.structure.turbine import mounted
+from fowtio_model.loads.channels import channel_response, linear_outputs
+from fowtio_model.loads.sections import ExtraOutputs, with_extras
+from fowtio_model.loads.statistics import statistics
+from fowtio_model.turbine.structure.frame import Frame
+from fowtio_model.turbine.structure.interface import MatrixTurbine
+from fowtio_model.turbine.structure.turbine import mounted
 
 
 def extended(model, point, **wanted):
@@ -41,7 +41,7 @@ def test_just_below_the_top_only_the_head_is_left(oc4):
     At 1 mm below the top no tower is left above; the head's mass is that of `rotor_nacelle`, tested
     on its own.
     """
-    from model.turbine.structure.matrices import rotor_nacelle
+    from fowtio_model.turbine.structure.matrices import rotor_nacelle
 
     structure = oc4.model.structure
     outputs = extended(oc4, oc4.at(0.0), tower_sections=(87.599,))

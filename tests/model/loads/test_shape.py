@@ -5,14 +5,14 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.dynamics.excitation import input_spectra
-from model.environment.sea import SeaState, moments
-from model.hydro.qtf import QTF
-from model.loads.channels import channel_response, make_outputs, response_spectra
-from model.loads.extremes import hermite_ratio
-from model.loads.non_gaussian import channel_shape
-from model.system.assemble import equilibrium
-from model.system.response import solve
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.environment.sea import SeaState, moments
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.loads.channels import channel_response, make_outputs, response_spectra
+from fowtio_model.loads.extremes import hermite_ratio
+from fowtio_model.loads.non_gaussian import channel_shape
+from fowtio_model.system.assemble import equilibrium
+from fowtio_model.system.response import solve
 from tests.support.hydro_cases import with_wave_drift
 
 SEA = SeaState(kind="jonswap", significant_height=8.0, peak_period=11.0, gamma=2.0)

@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 from scipy.stats import norm
 
-from model.frequencies import integration_weights
-from model.loads.rotating import _shifted
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.rotating import _shifted
 
 OMEGA = np.geomspace(0.01, 10.0, 4000)
 PEAK = norm(loc=1.0, scale=0.2)

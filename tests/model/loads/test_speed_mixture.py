@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.loads.extremes import hermite_ratio
-from model.loads.speed_mixture import SpeedMixture
+from fowtio_model.loads.extremes import hermite_ratio
+from fowtio_model.loads.speed_mixture import SpeedMixture
 
 OMEGA = np.linspace(1.0, 2.0, 20)
 VARIANCES = np.array([3.4, 0.2, 0.2, 0.2])

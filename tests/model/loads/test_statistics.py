@@ -5,8 +5,8 @@ import pytest
 from scipy.integrate import quad
 from scipy.special import gamma
 
-from model.loads.fatigue import stress_moments
-from model.loads.statistics import moment_statistics
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.statistics import moment_statistics
 
 
 def statistics(spectra, omega, mean, duration=3600.0, names=("TwrBsMyt",)):

@@ -1,1 +1,1 @@
-"""Tests of `model.mooring`."""
+"""Tests of `fowtio_model.mooring`."""

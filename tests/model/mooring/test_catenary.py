@@ -7,8 +7,8 @@ import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from model.mooring import catenary as module
-from model.mooring.catenary import line_profile
+from fowtio_model.mooring import catenary as module
+from fowtio_model.mooring.catenary import line_profile
 from tests.support.line_samples import catenary
 
 # The OC4 semi-submersible's line (Robertson et al., NREL/TP-5000-60601, 2014).

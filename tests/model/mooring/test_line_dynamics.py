@@ -12,16 +12,16 @@ from scipy.stats import foldnorm
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.resources import case_folder
-from model.environment.airy import wavenumber
-from model.mooring.coupling import lines_and_shapes, platform_lines
-from model.mooring.dynamic import (
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.mooring.coupling import lines_and_shapes, platform_lines
+from fowtio_model.mooring.dynamic import (
     _axial_coefficient,
     at_frequencies,
     line_response,
     nonlinear_variance_factor,
 )
-from model.mooring.line_model import axial_stiffness, leg_matrices, mesh_response
-from model.mooring.system import mooring_state
+from fowtio_model.mooring.line_model import axial_stiffness, leg_matrices, mesh_response
+from fowtio_model.mooring.system import mooring_state
 from tests.support.dynamic_lines import catenary, moorings, narrow_sea
 
 

@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.mooring.connections import after_failure
-from model.mooring.network import LineDynamics, MooringSystem
-from model.mooring.one_mode import leg_mode
-from model.mooring.system import mooring_forces
-from model.state_space.leg_tables import LOST, failing_moorings
+from fowtio_model.mooring.connections import after_failure
+from fowtio_model.mooring.network import LineDynamics, MooringSystem
+from fowtio_model.mooring.one_mode import leg_mode
+from fowtio_model.mooring.system import mooring_forces
+from fowtio_model.state_space.leg_tables import LOST, failing_moorings
 
 EA, MASS, LENGTH = 1.5e9, 116.0, 149.7
 

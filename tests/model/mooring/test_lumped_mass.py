@@ -7,11 +7,11 @@ import pytest
 
 import fowtio
 from fowtio.results.checks import loads_alerts
-from model.dynamics.periodic_record import PeriodicRecord
-from model.environment.current import Current
-from model.loads.rainflow import rainflow_del
-from model.mooring.lumped_mass import LumpedLeg
-from model.mooring.system import mooring_forces
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.environment.current import Current
+from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.mooring.lumped_mass import LumpedLeg
+from fowtio_model.mooring.system import mooring_forces
 from validation.scripts.shallow_water import (
     FLOATERS,
     FOLDER,

@@ -10,12 +10,17 @@ import pytest
 from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
 
-from model.conventions import attitude, attitude_rate, rotation
-from model.dynamics import batch
-from model.dynamics.periodic_record import PeriodicRecord
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.spans import solve_spans
-from model.mooring.system import MooringSystem, force_offset_curve, line_profiles, mooring_state
+from fowtio_model.conventions import attitude, attitude_rate, rotation
+from fowtio_model.dynamics import batch
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.mooring.spans import solve_spans
+from fowtio_model.mooring.system import (
+    MooringSystem,
+    force_offset_curve,
+    line_profiles,
+    mooring_state,
+)
 from tests.support.line_samples import catenary
 
 REST = np.zeros(6)
@@ -739,7 +744,7 @@ def test_a_small_change_of_a_record_takes_few_newton_steps():
     """Quadratic convergence needs two steps from 0.3 %, and none if nothing has moved."""
     lines, _, motion = in_record(KINDS["delta lines"])
     lines.residual(motion)
-    with patch("model.mooring.system.solve_spans", wraps=solve_spans) as solved:
+    with patch("fowtio_model.mooring.system.solve_spans", wraps=solve_spans) as solved:
         lines.residual(1.003 * motion)
         assert solved.call_count <= (1 + 2) * len(lines.blocks)
         solved.reset_mock()

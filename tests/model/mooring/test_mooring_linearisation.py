@@ -6,12 +6,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from model.dynamics.excitation import calm, input_spectra
-from model.environment.sea import SeaState
-from model.mooring.line_drag import QuadraticLineDrag
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.system import mooring_state
-from model.system.response import solve
+from fowtio_model.dynamics.excitation import calm, input_spectra
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.mooring.line_drag import QuadraticLineDrag
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.system.response import solve
 
 MOTION = np.array([2.0, 0.6, 0.09, 2.6e-3, 1.1e-2, 2.1e-2])  # standard deviations [m, rad]
 

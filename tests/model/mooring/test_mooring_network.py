@@ -7,16 +7,16 @@ import pytest
 from scipy.integrate import solve_ivp
 
 from fowtio.study.building.model import with_line_dynamics
-from model.environment.current import Current
-from model.mooring.connections import power_cables
-from model.mooring.coupling import lines_and_shapes, platform_lines
-from model.mooring.dynamic import at_frequencies, line_response
-from model.mooring.network import subsystem
-from model.mooring.rope import StrainCurve, complex_stiffness
-from model.mooring.seabed import Bathymetry
-from model.mooring.spans import omitted_tension, solve_spans
-from model.mooring.system import line_profiles, mooring_state
-from model.sizing.broken_line import line_failures
+from fowtio_model.environment.current import Current
+from fowtio_model.mooring.connections import power_cables
+from fowtio_model.mooring.coupling import lines_and_shapes, platform_lines
+from fowtio_model.mooring.dynamic import at_frequencies, line_response
+from fowtio_model.mooring.network import subsystem
+from fowtio_model.mooring.rope import StrainCurve, complex_stiffness
+from fowtio_model.mooring.seabed import Bathymetry
+from fowtio_model.mooring.spans import omitted_tension, solve_spans
+from fowtio_model.mooring.system import line_profiles, mooring_state
+from fowtio_model.sizing.broken_line import line_failures
 from tests.support.dynamic_lines import catenary, moorings, narrow_sea
 
 REST = np.zeros(6)

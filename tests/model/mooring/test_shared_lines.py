@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 from scipy.linalg import block_diag
 
-from model.conventions import turn_about_z
-from model.mooring.system import MooringSystem, mooring_state
+from fowtio_model.conventions import turn_about_z
+from fowtio_model.mooring.system import MooringSystem, mooring_state
 
 OFFSET = np.array([3.0, -2, 0.5, 0.02, -0.03, 0.1, -4, 1, -0.3, -0.01, 0.04, -0.2])
 

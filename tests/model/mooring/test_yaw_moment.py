@@ -5,9 +5,9 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.system import mooring_state
-from model.mooring.yaw_moment import SecondOrderYaw, product_spectrum
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.mooring.yaw_moment import SecondOrderYaw, product_spectrum
 from tests.support import ROOT
 from tests.support.models import shared_model
 

@@ -1,1 +1,1 @@
-"""Tests of `model.sizing`."""
+"""Tests of `fowtio_model.sizing`."""

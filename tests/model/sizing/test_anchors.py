@@ -5,7 +5,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from model.sizing.anchors import DRAG_SOILS, PILE_SOILS, drag_anchor, drag_anchor_mass, suction_pile
+from fowtio_model.sizing.anchors import (
+    DRAG_SOILS,
+    PILE_SOILS,
+    drag_anchor,
+    drag_anchor_mass,
+    suction_pile,
+)
 
 
 @pytest.mark.parametrize(

@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.sizing import families
-from model.sizing.cost import cost_items
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import MemberLayout
-from model.sizing.tanks import TankLayout
+from fowtio_model.sizing import families
+from fowtio_model.sizing.cost import cost_items
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.members import MemberLayout
+from fowtio_model.sizing.tanks import TankLayout
 
 WALL, STEEL = 0.014, 7850.0
 WATER = TankLayout(density=1025.0)

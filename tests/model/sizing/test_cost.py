@@ -12,11 +12,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from model.sizing.anchors import drag_anchor, suction_pile
-from model.sizing.cost import PlateLayout, Prices, cost_items, total_cost, weld_times
-from model.sizing.families import semisubmersible
-from model.sizing.hull import Plating
-from model.sizing.lines import LineType, spread_mooring, state_under_thrust
+from fowtio_model.sizing.anchors import drag_anchor, suction_pile
+from fowtio_model.sizing.cost import PlateLayout, Prices, cost_items, total_cost, weld_times
+from fowtio_model.sizing.families import semisubmersible
+from fowtio_model.sizing.hull import Plating
+from fowtio_model.sizing.lines import LineType, spread_mooring, state_under_thrust
 
 # of the air on the DTU 10 MW at 11 m/s; thesis Table 27 adds the rotor's weight along the tilted
 # shaft

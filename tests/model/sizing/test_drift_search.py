@@ -5,15 +5,15 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.conventions import PLATFORM_DOFS, turn_about_z
-from model.dynamics.equilibrium import HORIZONTAL, NoEquilibrium, equilibrium
-from model.mooring.network import subsystem, usual_dynamics
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.seabed import Bathymetry
-from model.mooring.system import MooringSystem, mooring_state
-from model.sizing.broken_line import line_failures, seen_from
-from model.sizing.families import ring
-from model.sizing.lines import LineType, spread_mooring
+from fowtio_model.conventions import PLATFORM_DOFS, turn_about_z
+from fowtio_model.dynamics.equilibrium import HORIZONTAL, NoEquilibrium, equilibrium
+from fowtio_model.mooring.network import subsystem, usual_dynamics
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.mooring.seabed import Bathymetry
+from fowtio_model.mooring.system import MooringSystem, mooring_state
+from fowtio_model.sizing.broken_line import line_failures, seen_from
+from fowtio_model.sizing.families import ring
+from fowtio_model.sizing.lines import LineType, spread_mooring
 
 CHAIN = LineType(mass_per_length=113.35, diameter=0.0766, axial_stiffness=1e13, seabed_friction=0.0)
 OC4 = spread_mooring(ring(40.868, -14.0, 3, np.pi), 837.6, 835.35, line=CHAIN, depth=200.0)

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.sizing.energy import Finance, PowerCurve, levelised_cost, yearly_energy
+from fowtio_model.sizing.energy import Finance, PowerCurve, levelised_cost, yearly_energy
 
 CURVE = PowerCurve(wind_speed=np.array([6.0, 12.0, 25.0]), power=np.array([1.25e6, 10e6, 10e6]))
 

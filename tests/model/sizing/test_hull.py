@@ -7,14 +7,19 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from model.hydro.strip.drag import drag_members
-from model.mooring.system import mooring_state
-from model.sizing import families
-from model.sizing.families import semisubmersible
-from model.sizing.floater import float_hull
-from model.sizing.hull import Hull, Member, morison_members
-from model.sizing.lines import LineType, length_for_stiffness, spread_mooring, state_under_thrust
-from model.turbine.structure.total_mass import TurbineMass
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.mooring.system import mooring_state
+from fowtio_model.sizing import families
+from fowtio_model.sizing.families import semisubmersible
+from fowtio_model.sizing.floater import float_hull
+from fowtio_model.sizing.hull import Hull, Member, morison_members
+from fowtio_model.sizing.lines import (
+    LineType,
+    length_for_stiffness,
+    spread_mooring,
+    state_under_thrust,
+)
+from fowtio_model.turbine.structure.total_mass import TurbineMass
 from tests.support.line_samples import catenary
 
 FIVE_MW = TurbineMass(mass=599_718.0, height=70.0)  # NREL/TP-500-47535

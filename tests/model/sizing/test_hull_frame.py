@@ -5,13 +5,13 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.hull.stress import stress_channels, stressed_ends
-from model.sizing import families
-from model.sizing.frame import hull_with_frame
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import MemberLayout
-from model.sizing.tanks import TankLayout
-from model.sizing.walls import least_wall, wall_checks
+from fowtio_model.hull.stress import stress_channels, stressed_ends
+from fowtio_model.sizing import families
+from fowtio_model.sizing.frame import hull_with_frame
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.members import MemberLayout
+from fowtio_model.sizing.tanks import TankLayout
+from fowtio_model.sizing.walls import least_wall, wall_checks
 
 E, G = 210e9, 80.8e9
 WATER = (TankLayout(density=1025.0),)

@@ -7,11 +7,11 @@ import pytest
 from scipy.integrate import quad
 from scipy.optimize import brentq
 
-from model.sizing import families
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import MemberLayout
-from model.sizing.stability import intact_stability, righting_levers
-from model.sizing.tanks import TankLayout
+from fowtio_model.sizing import families
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.members import MemberLayout
+from fowtio_model.sizing.stability import intact_stability, righting_levers
+from fowtio_model.sizing.tanks import TankLayout
 
 LENGTH, WIDTH, DRAFT = 90.0, 40.0, 6.0  # with as much freeboard, the deck edge is immersed at 17°
 VOLUME = LENGTH * WIDTH * DRAFT

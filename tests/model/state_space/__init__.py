@@ -1,1 +1,1 @@
-"""Tests of `model.state_space`."""
+"""Tests of `fowtio_model.state_space`."""

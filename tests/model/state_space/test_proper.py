@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.state_space.proper import ProperBasis, fit_proper
+from fowtio_model.state_space.proper import ProperBasis, fit_proper
 
 OMEGA = np.geomspace(0.01, 10.0, 300)
 

@@ -7,15 +7,15 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from model.environment.rotor_wind import rotor_sensitivity
-from model.environment.wind import WindState
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.radiation import retardation_transform
-from model.state_space.direct_loads import _TOLERANCE, _added_poles
-from model.state_space.excitation import fit_excitation
-from model.state_space.radiation.fit import fit_radiation
-from model.state_space.radiation.passivity import _minimum_change, min_damping
-from model.state_space.rational import (
+from fowtio_model.environment.rotor_wind import rotor_sensitivity
+from fowtio_model.environment.wind import WindState
+from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.radiation import retardation_transform
+from fowtio_model.state_space.direct_loads import _TOLERANCE, _added_poles
+from fowtio_model.state_space.excitation import fit_excitation
+from fowtio_model.state_space.radiation.fit import fit_radiation
+from fowtio_model.state_space.radiation.passivity import _minimum_change, min_damping
+from fowtio_model.state_space.rational import (
     RationalBasis,
     fit_rational,
     frequency_response,
@@ -24,16 +24,16 @@ from model.state_space.rational import (
     realisation,
     starting_poles,
 )
-from model.state_space.remainder import _resonant_poles
-from model.state_space.rounding import with_bits, with_needed_digits
-from model.state_space.sensitivity import ForceTargets, ResponseSensitivity, _attainable
-from model.state_space.state_space import (
+from fowtio_model.state_space.remainder import _resonant_poles
+from fowtio_model.state_space.rounding import with_bits, with_needed_digits
+from fowtio_model.state_space.sensitivity import ForceTargets, ResponseSensitivity, _attainable
+from fowtio_model.state_space.state_space import (
     StateSpace,
     modal_form,
     reduce_balanced,
     transfer_functions,
 )
-from model.state_space.wind_filter import averaging_filter, filter_response, rotor_gain
+from fowtio_model.state_space.wind_filter import averaging_filter, filter_response, rotor_gain
 from tests.support.passive_bound import error_bound
 
 POLES = np.array([-0.3 + 0j, -0.1 + 0.7j, -0.2 + 1.6j])

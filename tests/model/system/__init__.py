@@ -1,1 +1,1 @@
-"""Tests of `model.system`."""
+"""Tests of `fowtio_model.system`."""

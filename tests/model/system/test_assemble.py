@@ -8,11 +8,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 from scipy.linalg import eigh
 
-from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.dynamics.force import ConstantMatrices, widen
-from model.dynamics.modes import damped_modes
-from model.hydro.coefficients import HydroCoefficients, radiation_at
-from model.system.assemble import (
+from fowtio_model.conventions import PLATFORM_DOFS, rigid_mass, rotation
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.dynamics.modes import damped_modes
+from fowtio_model.hydro.coefficients import HydroCoefficients, radiation_at
+from fowtio_model.system.assemble import (
     all_parts,
     assemble,
     equilibrium,
@@ -78,8 +78,8 @@ def test_linear_equilibrium(seed):
 
 
 def _system(parts, hydro=None):
-    from model.hydro.drag.elements import no_drag
-    from model.turbine.structure.turbine import TurbineMatrices
+    from fowtio_model.hydro.drag.elements import no_drag
+    from fowtio_model.turbine.structure.turbine import TurbineMatrices
 
     zero, line = np.zeros((6, 6)), np.zeros(6)
     none = TurbineMatrices(

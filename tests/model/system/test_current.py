@@ -9,8 +9,8 @@ from scipy import integrate, stats
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.study.building.operating_points import assemble_study
-from model.environment.current import Current, current_velocity
-from model.hydro.drag.elements import (
+from fowtio_model.environment.current import Current, current_velocity
+from fowtio_model.hydro.drag.elements import (
     DragMembers,
     borgman_coefficients,
     mean_drag_increase,

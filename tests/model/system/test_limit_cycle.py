@@ -4,9 +4,9 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model.hydro.drag.elements import no_drag
-from model.system.assemble import equilibrium, natural_modes
-from model.system.limit_cycle import limit_amplitude
+from fowtio_model.hydro.drag.elements import no_drag
+from fowtio_model.system.assemble import equilibrium, natural_modes
+from fowtio_model.system.limit_cycle import limit_amplitude
 
 MASS, OMEGA, GAIN, DRAG = 1000.0, 1.0, 20.0, 60.0  # kg, rad/s, N s/m, kg/m
 

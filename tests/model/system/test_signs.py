@@ -5,12 +5,12 @@ own.
 import numpy as np
 import pytest
 
-from model.dynamics.excitation import input_spectra
-from model.environment.airy import wave_kinematics, wavenumber
-from model.environment.sea import SeaState, wave_spectrum
-from model.system.assemble import equilibrium
-from model.system.response import solve
-from model.turbine.control.response import NacelleMotion
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.environment.airy import wave_kinematics, wavenumber
+from fowtio_model.environment.sea import SeaState, wave_spectrum
+from fowtio_model.system.assemble import equilibrium
+from fowtio_model.system.response import solve
+from fowtio_model.turbine.control.response import NacelleMotion
 
 STILL = SeaState(kind="still")
 

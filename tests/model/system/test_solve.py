@@ -11,28 +11,28 @@ from hypothesis import strategies as st
 from scipy.integrate import trapezoid
 from scipy.optimize import brentq
 
-from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.dynamics import batch
-from model.dynamics.excitation import calm, input_spectra
-from model.dynamics.linalg import semidefinite_factor
-from model.dynamics.rigid_body import RigidBody
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState, moments
-from model.environment.wind import WindState
-from model.frequencies import frequency_grid, unresolved_peaks
-from model.loads.channels import about_mean, channel_response, response_spectra
-from model.loads.fatigue import stress_moments
-from model.loads.lifetime import channel_moments
-from model.mooring.system import mooring_state, usual_dynamics
-from model.system.assemble import assemble, equilibrium, to_platform
-from model.system.designs import equilibria, solve_designs
-from model.system.response import solve
-from model.turbine.structure.contributions import (
+from fowtio_model.conventions import PLATFORM_DOFS, rigid_mass, rotation
+from fowtio_model.dynamics import batch
+from fowtio_model.dynamics.excitation import calm, input_spectra
+from fowtio_model.dynamics.linalg import semidefinite_factor
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState, moments
+from fowtio_model.environment.wind import WindState
+from fowtio_model.frequencies import frequency_grid, unresolved_peaks
+from fowtio_model.loads.channels import about_mean, channel_response, response_spectra
+from fowtio_model.loads.fatigue import stress_moments
+from fowtio_model.loads.lifetime import channel_moments
+from fowtio_model.mooring.system import mooring_state, usual_dynamics
+from fowtio_model.system.assemble import assemble, equilibrium, to_platform
+from fowtio_model.system.designs import equilibria, solve_designs
+from fowtio_model.system.response import solve
+from fowtio_model.turbine.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.turbine.structure.turbine import TurbineMatrices, platform_matrices
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, platform_matrices
 
 STILL = SeaState(kind="still")
 G = 9.80665
@@ -408,7 +408,7 @@ def test_more_frequencies_than_are_solved_together(oc4, oc4_omega, monkeypatch):
     seas = [SeaState(kind="jonswap", significant_height=h, peak_period=12.0) for h in (2.0, 6.0)]
     spectra = many_spectra([input_spectra(omega, sea) for sea in seas])
     together = solve(point.system, point.mean, spectra, drag="third_order")
-    monkeypatch.setattr("model.dynamics.solve.CHUNK", len(omega) // 2)
+    monkeypatch.setattr("fowtio_model.dynamics.solve.CHUNK", len(omega) // 2)
     apart = solve(point.system, point.mean, spectra, drag="third_order")
     size = np.abs(together.motion).max()
     np.testing.assert_allclose(apart.motion, together.motion, rtol=1e-7, atol=1e-9 * size)

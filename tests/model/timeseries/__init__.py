@@ -1,1 +1,1 @@
-"""Tests of `model.timeseries`."""
+"""Tests of `fowtio_model.timeseries`."""

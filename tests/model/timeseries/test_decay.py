@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model.system.assemble import equilibrium, natural_modes
-from model.timeseries.decay import extremes, free_decay, model_decay
+from fowtio_model.system.assemble import equilibrium, natural_modes
+from fowtio_model.timeseries.decay import extremes, free_decay, model_decay
 
 MASS, STIFFNESS = 2.0e6, 8.0e4
 OMEGA = np.sqrt(STIFFNESS / MASS)  # 0.2 rad/s

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.timeseries.derivatives import with_derivatives
+from fowtio_model.timeseries.derivatives import with_derivatives
 
 
 def _sines(time, seed):

@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 from scipy.signal import freqz, lfilter, welch
 
-from model.timeseries.errors import peak, rao_error
-from model.timeseries.estimation import (
+from fowtio_model.timeseries.errors import peak, rao_error
+from fowtio_model.timeseries.estimation import (
     choose_segment,
     estimate,
     independent_segments,

@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from scipy.signal import lfilter
 
-from model.timeseries.errors import (
+from fowtio_model.timeseries.errors import (
     amplitude_error,
     chance_errors,
     log_error,
@@ -16,7 +16,7 @@ from model.timeseries.errors import (
     relative_rms,
     seen_by_record,
 )
-from model.timeseries.estimation import estimate
+from fowtio_model.timeseries.estimation import estimate
 
 F = np.linspace(0.0, 0.25, 251)
 

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.timeseries import sampling
+from fowtio_model.timeseries import sampling
 from validation.tools.scorecard.seeds import (
     band_variances,
     expected_maximum,

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.timeseries.transient import free_oscillation, settled_mean
+from fowtio_model.timeseries.transient import free_oscillation, settled_mean
 
 STEP, START, NATURAL = 0.25, 600, 2 * np.pi / 25
 TIME = STEP * np.arange(3200)

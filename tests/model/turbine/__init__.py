@@ -1,1 +1,1 @@
-"""Tests of `model.turbine`."""
+"""Tests of `fowtio_model.turbine`."""

@@ -15,9 +15,9 @@ from fowtio.analysis.load_case_points import steady_case
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS, rotation, skew
-from model.environment.rotor_wind import rotor_sensitivity
-from model.turbine.aero.performance import (
+from fowtio_model.conventions import PLATFORM_DOFS, rotation, skew
+from fowtio_model.environment.rotor_wind import rotor_sensitivity
+from fowtio_model.turbine.aero.performance import (
     RotorDerivatives,
     RotorFrame,
     RotorPerformance,
@@ -33,8 +33,8 @@ from model.turbine.aero.performance import (
     spinning_inertia,
     wind_from_load,
 )
-from model.turbine.structure.matrices import structural_matrices
-from model.turbine.structure.tower import TOWER_MODES, tower_modes
+from fowtio_model.turbine.structure.matrices import structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES, tower_modes
 from tests.support import ROOT
 from validation.tools.third_party import SHARED
 

@@ -7,20 +7,26 @@ import pytest
 from scipy.spatial.distance import cdist
 
 from fowtio.parallel import in_threads
-from model.conventions import PLATFORM_DOFS, even_angles
-from model.dynamics.periodic_record import PeriodicRecord
-from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
-from model.environment.wind_grid import WindGrid
-from model.turbine.aero.blade_element import induced_velocity, rotor_loads
-from model.turbine.aero.wake_table import WakeTable
-from model.turbine.aeroelastic import turbine as module
-from model.turbine.aeroelastic.aerodynamics import Airflow
-from model.turbine.aeroelastic.air_in_time import AirInTime
-from model.turbine.aeroelastic.large_motion import LargeRotations
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
-from model.turbine.structure.blade import BLADE_DOFS
-from model.turbine.structure.interface import MatrixTurbine
-from model.turbine.structure.kinematics import (
+from fowtio_model.conventions import PLATFORM_DOFS, even_angles
+from fowtio_model.dynamics.periodic_record import PeriodicRecord
+from fowtio_model.environment.wind import (
+    MeanWind,
+    WindState,
+    coherence_rate,
+    side_spectra,
+    wind_spectrum,
+)
+from fowtio_model.environment.wind_grid import WindGrid
+from fowtio_model.turbine.aero.blade_element import induced_velocity, rotor_loads
+from fowtio_model.turbine.aero.wake_table import WakeTable
+from fowtio_model.turbine.aeroelastic import turbine as module
+from fowtio_model.turbine.aeroelastic.aerodynamics import Airflow
+from fowtio_model.turbine.aeroelastic.air_in_time import AirInTime
+from fowtio_model.turbine.aeroelastic.large_motion import LargeRotations
+from fowtio_model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from fowtio_model.turbine.structure.blade import BLADE_DOFS
+from fowtio_model.turbine.structure.interface import MatrixTurbine
+from fowtio_model.turbine.structure.kinematics import (
     BLADE_CHANNELS,
     BLADES,
     COORDINATES,
@@ -30,7 +36,7 @@ from model.turbine.structure.kinematics import (
     BladePoints,
     Kinematics,
 )
-from model.turbine.structure.loads import MeanState
+from fowtio_model.turbine.structure.loads import MeanState
 from tests.support.models import shared_model
 
 SPEED = 1.2  # rad/s

@@ -7,14 +7,14 @@ import pytest
 
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from model.turbine.aero.blade_element import (
+from fowtio_model.turbine.aero.blade_element import (
     BladeElementRotor,
     BladeSections,
     WakeModel,
     blade_performance,
     rotor_loads,
 )
-from model.turbine.aero.performance import operating_turbine, rotor_derivatives
+from fowtio_model.turbine.aero.performance import operating_turbine, rotor_derivatives
 from validation.scripts.rotor_table import write_rotor_table
 
 ANGLE = np.radians(np.arange(-720, 721) / 4)

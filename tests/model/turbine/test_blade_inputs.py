@@ -12,14 +12,14 @@ from fowtio.errors import CaseError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.turbine.lin_deck import deck_second_order
-from model.environment.rotor_wind import rotor_sensitivity
-from model.turbine.linearisation.blade_inputs import (
+from fowtio_model.environment.rotor_wind import rotor_sensitivity
+from fowtio_model.turbine.linearisation.blade_inputs import (
     has_blade_inputs,
     sensitivity,
     wind_from_blade_inputs,
 )
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.turbine import SecondOrder
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.turbine import SecondOrder
 
 MASS = np.diag([2e6, 3e9])
 HUB, RADII, SHARE = 90.0, np.array([10.0, 30.0, 55.0]), np.array([1e4, 3e4, 2e4])

@@ -8,8 +8,8 @@ import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.results.tables import statistics_table
 from fowtio.study.building.operating_points import assemble_study
-from model.environment.sea import SeaState
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 pytestmark = pytest.mark.extended
 
@@ -25,7 +25,7 @@ _OPENFAST = {
 
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     """Nothing is fitted."""
-    monkeypatch.setattr("model.catalogue.BLADE_EXPONENT", 4.0)  # that of the references
+    monkeypatch.setattr("fowtio_model.catalogue.BLADE_EXPONENT", 4.0)  # that of the references
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     for item in solve_cases(model).case_results:
         k = item.channels.index("RootMyb1")

@@ -6,10 +6,10 @@ import numpy as np
 import pytest
 
 from fowtio.design.floater.turbine import read_turbine
-from model.turbine.aero.performance import RotorDerivatives, rotor_derivatives
-from model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule, pitch_gains
-from model.turbine.control.simulation import ControlledRotor
-from model.turbine.control.tangent import tangent_rotor
+from fowtio_model.turbine.aero.performance import RotorDerivatives, rotor_derivatives
+from fowtio_model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule, pitch_gains
+from fowtio_model.turbine.control.simulation import ControlledRotor
+from fowtio_model.turbine.control.tangent import tangent_rotor
 
 INERTIA = 43_784_725.0
 RATED = 12.1 * np.pi / 30

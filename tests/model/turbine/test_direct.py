@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.state_space import Linearisation
 from tests.support.whole_linearisation import direct_transfer, wave_input
 
 M, B, C = 2.0, 0.3, 5.0

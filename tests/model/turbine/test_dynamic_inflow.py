@@ -3,10 +3,10 @@
 import numpy as np
 import pytest
 
-from model.compiled import compiled
-from model.turbine.aero.dynamic_inflow import DynamicInflow
-from model.turbine.control import time_step
-from model.turbine.control.time_step import WORK_ROWS, CoefficientTable, Wake
+from fowtio_model.compiled import compiled
+from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
+from fowtio_model.turbine.control import time_step
+from fowtio_model.turbine.control.time_step import WORK_ROWS, CoefficientTable, Wake
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake

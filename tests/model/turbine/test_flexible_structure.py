@@ -5,12 +5,12 @@ rigid-blade matrices.
 import numpy as np
 import pytest
 
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.rigid_body import RigidBody
-from model.turbine.structure.blade import Blade
-from model.turbine.structure.matrices import elastodyn_mass, structural_matrices
-from model.turbine.structure.tower import TOWER_MODES, Tower
-from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.turbine.structure.blade import Blade
+from fowtio_model.turbine.structure.matrices import elastodyn_mass, structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES, Tower
+from fowtio_model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
 
 G, ELEMENTS, LENGTH, DENSITY = 9.81, 400, 60.0, 300.0
 SQUARE = [1.0, 0, 0, 0, 0]  # the shape x^2, whose integrals are known

@@ -5,9 +5,9 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.turbine.aero.blade_element import polar_coefficients, rotor_loads
-from model.turbine.aero.generic_blade import Shape, generic_aerodynamics
-from model.turbine.linearisation.generic_rotor import (
+from fowtio_model.turbine.aero.blade_element import polar_coefficients, rotor_loads
+from fowtio_model.turbine.aero.generic_blade import Shape, generic_aerodynamics
+from fowtio_model.turbine.linearisation.generic_rotor import (
     LinearisedLoads,
     aeroelastic_loads,
     fitted_rotor,

@@ -12,14 +12,14 @@ from hypothesis import strategies as st
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS, rotation
-from model.turbine.linearisation.derivatives import Derivatives
-from model.turbine.linearisation.mbc import mean_mass
-from model.turbine.linearisation.mean_load import MeanLoads
-from model.turbine.linearisation.separation import Separation
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
-from model.turbine.structure.matrices import structural_matrices
+from fowtio_model.conventions import PLATFORM_DOFS, rotation
+from fowtio_model.turbine.linearisation.derivatives import Derivatives
+from fowtio_model.turbine.linearisation.mbc import mean_mass
+from fowtio_model.turbine.linearisation.mean_load import MeanLoads
+from fowtio_model.turbine.linearisation.separation import Separation
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
+from fowtio_model.turbine.structure.matrices import structural_matrices
 from tests.support.lin_samples import rotation_step_error, with_load_inputs, without_outputs
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")

@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.turbine.linearisation.mbc import (
+from fowtio_model.turbine.linearisation.mbc import (
     azimuth_average,
     blade_count,
     blade_groups,
@@ -17,8 +17,8 @@ from model.turbine.linearisation.mbc import (
     periodicity,
     quasi_static,
 )
-from model.turbine.linearisation.modes import NamedModes, state_space_modes, track
-from model.turbine.linearisation.state_space import RATE, Linearisation
+from fowtio_model.turbine.linearisation.modes import NamedModes, state_space_modes, track
+from fowtio_model.turbine.linearisation.state_space import RATE, Linearisation
 
 
 def rotor(

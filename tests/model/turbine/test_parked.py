@@ -12,20 +12,20 @@ from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.results.checks.rotor import _rotor_instability
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
-from model.environment.wind import MeanWind, WindState
-from model.environment.wind_field import random_field
-from model.environment.wind_grid import WindGrid
-from model.turbine.aero.aerodynamics import Aerodynamics, Parked
-from model.turbine.aero.blade_element import BladeSections
-from model.turbine.aero.tower import TowerDrag, with_tower_drag
-from model.turbine.aeroelastic.aerodynamics import Airflow
-from model.turbine.aeroelastic.stability import blade_damping, gust_relief, undamped_share
-from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
-from model.turbine.structure.kinematics import COORDINATES, PITCH, Kinematics
-from model.turbine.structure.loads import MeanState
-from model.turbine.structure.matrices import structural_matrices
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.environment.wind import MeanWind, WindState
+from fowtio_model.environment.wind_field import random_field
+from fowtio_model.environment.wind_grid import WindGrid
+from fowtio_model.turbine.aero.aerodynamics import Aerodynamics, Parked
+from fowtio_model.turbine.aero.blade_element import BladeSections
+from fowtio_model.turbine.aero.tower import TowerDrag, with_tower_drag
+from fowtio_model.turbine.aeroelastic.aerodynamics import Airflow
+from fowtio_model.turbine.aeroelastic.stability import blade_damping, gust_relief, undamped_share
+from fowtio_model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from fowtio_model.turbine.structure.kinematics import COORDINATES, PITCH, Kinematics
+from fowtio_model.turbine.structure.loads import MeanState
+from fowtio_model.turbine.structure.matrices import structural_matrices
 from tests.support.models import shared_model
 
 MODES = ("tower_fa1",)

@@ -4,11 +4,11 @@ import fatpack
 import numpy as np
 import pytest
 
-from model import fourier
-from model.dynamics.excitation import Excitation
-from model.turbine.control.closed_loop import RotorStatistics
-from model.turbine.control.cycles import record_damage, transition_damage
-from model.turbine.control.records import STEPS, random_records
+from fowtio_model import fourier
+from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.turbine.control.closed_loop import RotorStatistics
+from fowtio_model.turbine.control.cycles import record_damage, transition_damage
+from fowtio_model.turbine.control.records import STEPS, random_records
 
 
 def counted(series):

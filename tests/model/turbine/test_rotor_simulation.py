@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.dynamics.excitation import input_spectra
-from model.environment.sea import SeaState
-from model.turbine.aero.performance import RotorPerformance, rotor_derivatives
-from model.turbine.control.closed_loop import RotorInWind, sample_at_rest
-from model.turbine.control.controller import (
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.turbine.aero.performance import RotorPerformance, rotor_derivatives
+from fowtio_model.turbine.control.closed_loop import RotorInWind, sample_at_rest
+from fowtio_model.turbine.control.controller import (
     Filter,
     MotionFeedback,
     PitchControl,
@@ -19,9 +19,14 @@ from model.turbine.control.controller import (
     WindEstimator,
     low_pass,
 )
-from model.turbine.control.records import random_records
-from model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep, steady_state
-from model.turbine.control.tangent import tangent_rotor
+from fowtio_model.turbine.control.records import random_records
+from fowtio_model.turbine.control.simulation import (
+    OUTPUTS,
+    ControlledRotor,
+    RotorStep,
+    steady_state,
+)
+from fowtio_model.turbine.control.tangent import tangent_rotor
 from tests.support.rotor_in_wind import simulate
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6

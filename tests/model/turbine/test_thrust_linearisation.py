@@ -7,9 +7,9 @@ import pytest
 
 import fowtio
 from fowtio.study.building.operating_points import assemble_study
-from model.turbine.aero.performance import RotorPerformance
-from model.turbine.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
-from model.turbine.structure.turbine import TurbineMatrices
+from fowtio_model.turbine.aero.performance import RotorPerformance
+from fowtio_model.turbine.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
+from fowtio_model.turbine.structure.turbine import TurbineMatrices
 from tests.support import ROOT
 
 VALIDATION = ROOT / "validation"

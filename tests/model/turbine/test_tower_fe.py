@@ -11,19 +11,19 @@ from hypothesis import strategies as st
 from scipy.optimize import brentq
 
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
-from model.conventions import rigid_mass
-from model.dynamics.rigid_body import RigidBody
-from model.hydro.coefficients import infinite_added_mass
-from model.turbine.structure.matrices import rotor_nacelle, structural_matrices
-from model.turbine.structure.tower import TOWER_MODES, Tower
-from model.turbine.structure.tower_fe import (
+from fowtio_model.conventions import rigid_mass
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.hydro.coefficients import infinite_added_mass
+from fowtio_model.turbine.structure.matrices import rotor_nacelle, structural_matrices
+from fowtio_model.turbine.structure.tower import TOWER_MODES, Tower
+from fowtio_model.turbine.structure.tower_fe import (
     bending_modes,
     clamped_frequencies,
     fit_polynomials,
     tower_matrices,
     with_modes,
 )
-from model.turbine.structure.turbine import platform_matrices
+from fowtio_model.turbine.structure.turbine import platform_matrices
 from tests.support import ROOT
 
 VALIDATION = ROOT / "validation"

@@ -10,18 +10,18 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from numpy.polynomial import Polynomial
 
-from model.conventions import PLATFORM_DOFS, rigid_mass, weight_stiffness
-from model.dynamics.rigid_body import RigidBody
-from model.turbine.structure.frame import Frame
-from model.turbine.structure.matrices import (
+from fowtio_model.conventions import PLATFORM_DOFS, rigid_mass, weight_stiffness
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.turbine.structure.frame import Frame
+from fowtio_model.turbine.structure.matrices import (
     gradient_forces,
     rotor_nacelle,
     structural_matrices,
     tower_bending,
     tower_top_motion,
 )
-from model.turbine.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
-from model.turbine.structure.turbine import Rotor, TurbineStructure
+from fowtio_model.turbine.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
+from fowtio_model.turbine.structure.turbine import Rotor, TurbineStructure
 
 G = 9.80665
 LENGTH, EI, MU = 80.0, 5e11, 4000.0  # m, N m2, kg/m

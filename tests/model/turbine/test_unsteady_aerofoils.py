@@ -13,9 +13,9 @@ import pytest
 from scipy.special import hankel2
 
 from fowtio.formats.deck.aerofoils import aerofoil_constants, polar_table
-from model.turbine.aero.blade_element import BladeSections
-from model.turbine.aero.unsteady import MODELS, UnsteadyAerofoils, unsteady_slopes
-from model.turbine.aero.unsteady_in_time import unsteady_coefficients
+from fowtio_model.turbine.aero.blade_element import BladeSections
+from fowtio_model.turbine.aero.unsteady import MODELS, UnsteadyAerofoils, unsteady_slopes
+from fowtio_model.turbine.aero.unsteady_in_time import unsteady_coefficients
 from tests.support import ROOT
 
 VALIDATION = ROOT / "validation"

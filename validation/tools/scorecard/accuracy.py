@@ -19,7 +19,7 @@ import pandas as pd
 
 from fowtio.alerts import WARNING_EFFECT, with_count
 from fowtio.report.table import Table, columns
-from model import catalogue
+from fowtio_model import catalogue
 
 HOURS_OF_OPENFAST = ("barge_5mw_storm",)
 LIMITS = (5.0, 10.0)  # per cent

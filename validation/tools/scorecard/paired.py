@@ -29,7 +29,7 @@ from fowtio.openfast.input_files import WIND_FIELD
 from fowtio.openfast.runs import Plan, write_runs
 from fowtio.results.simulation import simulated_series
 from fowtio.study.study_file import Study
-from model.environment.wind_field import WindField
+from fowtio_model.environment.wind_field import WindField
 from validation.tools.scorecard.records import (
     LEAD_INS,
     PERIOD,

@@ -11,7 +11,7 @@ from __future__ import annotations
 import numpy as np
 import scipy
 
-from model.timeseries.sampling import ratio
+from fowtio_model.timeseries.sampling import ratio
 
 _BANDS_PER_DECADE = 40  # 6 % wide: a wave spectrum spans about 15 bands
 

@@ -21,11 +21,11 @@ from fowtio.analysis.wind import turbulent_wind
 from fowtio.formats.deck.deck import read_deck
 from fowtio.openfast.runs import Plan
 from fowtio.study.study_file import Study
-from model import fourier
-from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
-from model.environment.wind_field import WindField
-from model.environment.wind_grid import CLEARANCE, WindGrid
-from model.turbine.structure.turbine import TurbineStructure
+from fowtio_model import fourier
+from fowtio_model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
+from fowtio_model.environment.wind_field import WindField
+from fowtio_model.environment.wind_grid import CLEARANCE, WindGrid
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
 _STEP = 0.1  # s
 POINTS = 17  # along each side of the grid around the rotor, in all references of the scorecard

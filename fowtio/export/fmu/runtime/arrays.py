@@ -25,14 +25,14 @@ from fowtio.export.fmu.tables import (
     ValidRange,
     is_tabulated,
 )
-from model.catalogue import Location, located_at
-from model.environment.sea import harmonic_variances
-from model.state_space.equations import WINDS
-from model.state_space.exciting_drag import EXCITING_DRAG
-from model.state_space.hull_drag import HullDrag
-from model.state_space.line_drag import LineDrag
-from model.state_space.mooring_table import COORDINATES, MooringTable
-from model.state_space.ports import (
+from fowtio_model.catalogue import Location, located_at
+from fowtio_model.environment.sea import harmonic_variances
+from fowtio_model.state_space.equations import WINDS
+from fowtio_model.state_space.exciting_drag import EXCITING_DRAG
+from fowtio_model.state_space.hull_drag import HullDrag
+from fowtio_model.state_space.line_drag import LineDrag
+from fowtio_model.state_space.mooring_table import COORDINATES, MooringTable
+from fowtio_model.state_space.ports import (
     DEVIATIONS,
     DRAG_VELOCITIES,
     LEVER,
@@ -40,10 +40,10 @@ from model.state_space.ports import (
     WAVE_FORCES,
     turning_forces,
 )
-from model.state_space.rounding import with_bits, with_needed_digits
-from model.state_space.state_space import ModalForm
-from model.state_space.wave_drift import DriftForm
-from model.state_space.wave_flow import flow_output_names
+from fowtio_model.state_space.rounding import with_bits, with_needed_digits
+from fowtio_model.state_space.state_space import ModalForm
+from fowtio_model.state_space.wave_drift import DriftForm
+from fowtio_model.state_space.wave_flow import flow_output_names
 
 # The order of these names is that of the enumerations in model.h.
 KINDS = ("time", "input", "parameter", "integer", "constant", "output", "state", "derivative")

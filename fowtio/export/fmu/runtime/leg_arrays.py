@@ -6,8 +6,8 @@ import numpy as np
 
 from fowtio.export.fmu.description import Description
 from fowtio.export.fmu.runtime.rotor_arrays import grouped, indices
-from model.state_space.leg_tables import FailingMoorings, LegTable
-from model.state_space.line_drag import DYNAMIC_FORCES
+from fowtio_model.state_space.leg_tables import FailingMoorings, LegTable
+from fowtio_model.state_space.line_drag import DYNAMIC_FORCES
 
 
 def leg_arrays(d: Description, legs: FailingMoorings) -> dict:

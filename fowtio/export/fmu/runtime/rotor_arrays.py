@@ -8,12 +8,17 @@ import numpy as np
 
 from fowtio.export.fmu.names import COMMANDS
 from fowtio.export.fmu.tables import FmuRotor
-from model.state_space.ports import SENSED_BLEND
-from model.turbine.aero.dynamic_inflow import FEEDTHROUGH
-from model.turbine.control.controller import ESTIMATORS, TORQUE_MODES
-from model.turbine.control.simulation import RotorStep, kalman_gains
-from model.turbine.control.stopping import RigidBlade
-from model.turbine.control.time_step import WAKE_RATIO, CoefficientTable, DiscreteFilter, Wake
+from fowtio_model.state_space.ports import SENSED_BLEND
+from fowtio_model.turbine.aero.dynamic_inflow import FEEDTHROUGH
+from fowtio_model.turbine.control.controller import ESTIMATORS, TORQUE_MODES
+from fowtio_model.turbine.control.simulation import RotorStep, kalman_gains
+from fowtio_model.turbine.control.stopping import RigidBlade
+from fowtio_model.turbine.control.time_step import (
+    WAKE_RATIO,
+    CoefficientTable,
+    DiscreteFilter,
+    Wake,
+)
 
 ROTOR_COLUMNS = (
     "rotor_speed",

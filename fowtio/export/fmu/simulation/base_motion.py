@@ -17,9 +17,9 @@ from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.platform_motion import AZIMUTH, PlatformMotion
-from model.reuse import cached_property
-from model.state_space.equations import BASE_INPUTS
-from model.state_space.moving_base import (
+from fowtio_model.reuse import cached_property
+from fowtio_model.state_space.equations import BASE_INPUTS
+from fowtio_model.state_space.moving_base import (
     HULL_LOADS,
     TOWER_BASE,
     BaseHeights,

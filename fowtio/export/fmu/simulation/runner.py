@@ -23,7 +23,7 @@ from fowtio.export.fmu.runtime.binary import this_platform
 from fowtio.export.fmu.simulation.discon import SIGNALS, BladedController
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.progress import log
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"

@@ -21,12 +21,12 @@ from fowtio.formats.text import is_number, number
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.platform_motion import PlatformMotion
 from fowtio.progress import log
-from model import fourier
-from model.catalogue import si_units
-from model.describe import brief_repr
-from model.loads.channels import MOTION_CHANNELS
-from model.timeseries.recognition import is_smooth
-from model.turbine.aero.performance import RotorPerformance, wind_from_load
+from fowtio_model import fourier
+from fowtio_model.catalogue import si_units
+from fowtio_model.describe import brief_repr
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.timeseries.recognition import is_smooth
+from fowtio_model.turbine.aero.performance import RotorPerformance, wind_from_load
 
 # torque, speed and pitch tell the wind over the rotor
 ROTOR = si_units("RtAeroMxh", "RotSpeed", "BldPitch1")

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from fowtio.export.fmu.description import Description
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.simulation.runner import Runner
-from model.conventions import PLATFORM_DOFS
-from model.froude import frequency_factor
-from model.loads.channels import MOTION_CHANNELS
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.froude import frequency_factor
+from fowtio_model.loads.channels import MOTION_CHANNELS
 
 TOLERANCE, FATIGUE_TOLERANCE = 0.03, 0.05  # of σ and DEL against `fowtio run`
 STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance

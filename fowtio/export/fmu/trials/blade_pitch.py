@@ -16,9 +16,9 @@ from fowtio.export.fmu.blade_pitch import MOMENT_NAMES, MOMENT_PARTS, OFFSET_NAM
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import Bench, TrialFinding
 from fowtio.export.fmu.trials.inputs import oscillation_finding
-from model.conventions import even_angles
-from model.state_space.cyclic_pitch import CYCLIC_PITCH
-from model.turbine.control.tangent import CONTROLS
+from fowtio_model.conventions import even_angles
+from fowtio_model.state_space.cyclic_pitch import CYCLIC_PITCH
+from fowtio_model.turbine.control.tangent import CONTROLS
 
 _COLLECTIVE, _AZIMUTH = "Rotor.BladePitch", "Rotor.Azimuth"
 _PARTS = [name for parts in MOMENT_PARTS for name in parts]

@@ -21,15 +21,15 @@ from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, LINE_FAILURE, MEASU
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, TrialFinding
 from fowtio.parallel import in_threads
-from model.dynamics.dofs import platform_matrix, reindex
-from model.froude import frequency_factor
-from model.mooring.channels import is_tension
-from model.state_space import ports
-from model.state_space.equations import LinearEquations
-from model.state_space.rational import frequency_response
-from model.state_space.sensitivity import largest_of_unit
-from model.state_space.wind_filter import filter_response
-from model.turbine.control.tangent import CONTROLS, SENSED, SIGNALS, TangentRotor
+from fowtio_model.dynamics.dofs import platform_matrix, reindex
+from fowtio_model.froude import frequency_factor
+from fowtio_model.mooring.channels import is_tension
+from fowtio_model.state_space import ports
+from fowtio_model.state_space.equations import LinearEquations
+from fowtio_model.state_space.rational import frequency_response
+from fowtio_model.state_space.sensitivity import largest_of_unit
+from fowtio_model.state_space.wind_filter import filter_response
+from fowtio_model.turbine.control.tangent import CONTROLS, SENSED, SIGNALS, TangentRotor
 
 INPUT_TOLERANCE = 0.1  # that of the least accurate fit, the one of the loads of dynamic lines
 _STEP = 0.05  # s at full scale; with longer ones, the kinks of an input shake the tower top

@@ -38,12 +38,12 @@ from fowtio.export.fmu.trials.bench import (
 )
 from fowtio.parallel import in_threads
 from fowtio.report.quantities import compared_channels
-from model.catalogue import Location, definition
-from model.environment.sea import SeaState
-from model.loads.periodic import refine_peaks
-from model.loads.statistics import Statistics
-from model.reuse import cached_property
-from model.turbine.control.cycles import record_damage
+from fowtio_model.catalogue import Location, definition
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.loads.periodic import refine_peaks
+from fowtio_model.loads.statistics import Statistics
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.control.cycles import record_damage
 
 NAME = "load case"
 SEEDS = 6  # hours of the long form; their scatter gives the standard error

@@ -21,15 +21,15 @@ from fowtio.export.fmu.trials.bench import (
     Bench,
     TrialFinding,
 )
-from model.conventions import PLATFORM_DOFS
-from model.mooring.connections import after_failure
-from model.mooring.network import MooringSystem, loaded_fairleads, subsystem
-from model.mooring.system import fairlead_forces, mooring_forces
-from model.state_space.equations import motion_signals
-from model.state_space.line_drag import DYNAMIC_FORCES
-from model.state_space.mooring_table import static_loads, with_set_down
-from model.state_space.ports import DEVIATIONS, WAVE_FORCES
-from model.state_space.sensitivity import largest_of_unit
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.mooring.connections import after_failure
+from fowtio_model.mooring.network import MooringSystem, loaded_fairleads, subsystem
+from fowtio_model.mooring.system import fairlead_forces, mooring_forces
+from fowtio_model.state_space.equations import motion_signals
+from fowtio_model.state_space.line_drag import DYNAMIC_FORCES
+from fowtio_model.state_space.mooring_table import static_loads, with_set_down
+from fowtio_model.state_space.ports import DEVIATIONS, WAVE_FORCES
+from fowtio_model.state_space.sensitivity import largest_of_unit
 
 _SHARE = 0.6  # of the distance to the edges of the table; the offsets then lie between its nodes
 _YAW = np.radians(2.0)

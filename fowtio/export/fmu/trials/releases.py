@@ -15,10 +15,10 @@ from fowtio.export.fmu.build_tables import drag_of
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
 from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, TrialFinding
 from fowtio.parallel import in_threads
-from model.conventions import PLATFORM_DOFS
-from model.froude import frequency_factor
-from model.state_space.equations import motion_signals
-from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.froude import frequency_factor
+from fowtio_model.state_space.equations import motion_signals
+from fowtio_model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
 
 RELEASE_TOLERANCE = 0.05  # of the largest velocity; a few times the error of the reduced elements
 _STEP, _STEPS = 0.025, 2400  # s at full scale; a minute holds some periods of heave and pitch

@@ -38,17 +38,17 @@ from fowtio.export.fmu.trials.inputs import INPUT_TOLERANCE, floater_equations
 from fowtio.export.state_space.fit import separation
 from fowtio.parallel import in_threads
 from fowtio.report.quantities import compared_channels
-from model import fourier
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.hydro.slow_drift import force_in_record
-from model.loads.channels import MOTION_CHANNELS
-from model.loads.fatigue import wohler_exponents
-from model.state_space.equations import LinearEquations, force_signals
-from model.state_space.lead_time import broad_spectrum
-from model.state_space.ports import WAVE_FORCES
-from model.state_space.sensitivity import excited
-from model.turbine.control.response import ROTOR_SIGNALS
+from fowtio_model import fourier
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.hydro.slow_drift import force_in_record
+from fowtio_model.loads.channels import MOTION_CHANNELS
+from fowtio_model.loads.fatigue import wohler_exponents
+from fowtio_model.state_space.equations import LinearEquations, force_signals
+from fowtio_model.state_space.lead_time import broad_spectrum
+from fowtio_model.state_space.ports import WAVE_FORCES
+from fowtio_model.state_space.sensitivity import excited
+from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 FORCES = "wave_force"
 MAGNITUDE, PHASE = 0.02, np.radians(2.0)  # largest errors of an RAO against the state space

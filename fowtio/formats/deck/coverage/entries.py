@@ -38,7 +38,7 @@ from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.openfast.syntax import logical
 from fowtio.formats.recording import Recording
 from fowtio.formats.text import find_file, find_file_or_beside, number, read_bytes
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 UNKNOWN, UNREAD = "unknown", "not read"
 SINGLE_FILES = {

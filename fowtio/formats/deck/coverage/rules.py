@@ -55,7 +55,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.lazy import yaml
-from model.reuse import cached_property
+from fowtio_model.reuse import cached_property
 
 USED, NO_EFFECT, NOT_MODELLED = STATES = ("used", "no effect", "not modelled")
 ROTOR_MODES = {

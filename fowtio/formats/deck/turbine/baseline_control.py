@@ -17,7 +17,12 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.openfast.discon import Discon
-from model.turbine.control.controller import PitchControl, RotorController, TorqueControl, low_pass
+from fowtio_model.turbine.control.controller import (
+    PitchControl,
+    RotorController,
+    TorqueControl,
+    low_pass,
+)
 
 # Library, with its proportional gain [s] and integral gain [-] at zero pitch, and whether the power
 # is constant above rated wind. Otherwise the torque is.

@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.input import InputFile, read_input
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.turbine.aero.aerodynamics import Parked
 
 FEATHERED = np.radians(45.0)  # no turbine produces power at a larger blade pitch
 

@@ -9,7 +9,12 @@ import numpy as np
 from fowtio.formats.deck.turbine.condition import Condition
 from fowtio.formats.deck.turbine.servodyn import ServoDyn, VariableSpeed
 from fowtio.formats.openfast.input import read_input
-from model.turbine.control.controller import PASS, MotionFeedback, RotorController, TorqueControl
+from fowtio_model.turbine.control.controller import (
+    PASS,
+    MotionFeedback,
+    RotorController,
+    TorqueControl,
+)
 
 
 def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float) -> RotorController:

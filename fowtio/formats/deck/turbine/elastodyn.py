@@ -15,12 +15,12 @@ from fowtio.formats.deck.turbine.condition import locked_azimuth
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, InputTable, gives, plain_numbers, read_input
 from fowtio.formats.text import find_file_or_beside
-from model.conventions import PLATFORM_DOFS
-from model.describe import brief_repr
-from model.dynamics.rigid_body import RigidBody
-from model.turbine.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
-from model.turbine.structure.tower import TOWER_MODES, Tower
-from model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.describe import brief_repr
+from fowtio_model.dynamics.rigid_body import RigidBody
+from fowtio_model.turbine.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
+from fowtio_model.turbine.structure.tower import TOWER_MODES, Tower
+from fowtio_model.turbine.structure.turbine import Drivetrain, Rotor, TurbineStructure
 
 PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
 _TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")

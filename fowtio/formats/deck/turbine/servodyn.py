@@ -16,7 +16,7 @@ from fowtio.formats.format import Format
 from fowtio.formats.openfast.discon import DISCON, Discon, read_discon
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file, number_table, read_bytes, read_lines
-from model.conventions import freeze
+from fowtio_model.conventions import freeze
 
 CONTROL_PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
 _OLD_PARTS = {"N": "nacelle", "T": "tower"}  # CompNTMD and CompTTMD, up to OpenFAST 2.5

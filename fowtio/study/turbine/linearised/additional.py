@@ -6,7 +6,7 @@ import numpy as np
 
 from fowtio.study.turbine.linearised.counterpart import Counterpart
 from fowtio.study.turbine.linearised.system import LinearisedSystem
-from model.conventions import move_matrix
+from fowtio_model.conventions import move_matrix
 
 LEAST_STIFFNESS = 0.02  # of the system's, for a term that remains as a difference; 1 % of a period
 _LEAST_STATED = 0.002  # the same, for a term that HydroDyn's load inputs give directly

@@ -12,10 +12,10 @@ from fowtio.analysis.model import Model
 from fowtio.study.turbine.linearised.additional import additional_damping, additional_stiffness
 from fowtio.study.turbine.linearised.counterpart import TENSION_RTOL, Counterpart
 from fowtio.study.turbine.linearised.system import LinearisedSystem
-from model.conventions import PLATFORM_DOFS, dof_unit
-from model.dynamics.force import ConstantMatrices, widen
-from model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
-from model.turbine.linearisation.reassembly import PairedMode, paired_modes
+from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
+from fowtio_model.turbine.linearisation.reassembly import PairedMode, paired_modes
 
 PERIOD, DAMPING, POSITION, MASS, TENSION = "period", "damping ratio", "position", "mass", "tension"
 PERIOD_RTOL = 0.015  # which keeps a study within 2 % of its deck

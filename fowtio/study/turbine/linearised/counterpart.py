@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.analysis.model import Model
 from fowtio.study.turbine.lin_deck import drag_of_finite_steps, velocity_step
 from fowtio.study.turbine.linearised.system import LinearisedSystem
-from model.conventions import (
+from fowtio_model.conventions import (
     PLATFORM_DOFS,
     attitude_rate,
     move_matrix,
@@ -18,20 +18,20 @@ from model.conventions import (
     rotation,
     turn_about_z,
 )
-from model.dynamics.dofs import platform_rotation
-from model.dynamics.force import ConstantMatrices, widen
-from model.hydro.coefficients import infinite_added_mass
-from model.mooring.system import MooringState, mooring_state
-from model.reuse import cached_property
-from model.turbine.linearisation.finite_steps import (
+from fowtio_model.dynamics.dofs import platform_rotation
+from fowtio_model.dynamics.force import ConstantMatrices, widen
+from fowtio_model.hydro.coefficients import infinite_added_mass
+from fowtio_model.mooring.system import MooringState, mooring_state
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation.finite_steps import (
     elastodyn_stiffness_error,
     euler_stiffness_error,
     map_stiffness_error,
     weight_slopes,
 )
-from model.turbine.linearisation.turbine import euler_axes
-from model.turbine.structure.contributions import fairlead_inertia, hydrostatic_contribution
-from model.turbine.structure.frame import Frame
+from fowtio_model.turbine.linearisation.turbine import euler_axes
+from fowtio_model.turbine.structure.contributions import fairlead_inertia, hydrostatic_contribution
+from fowtio_model.turbine.structure.frame import Frame
 
 TENSION_RTOL = 0.02  # it stands for 1 m of depth on catenaries, and includes MoorDyn's segments
 MOORDYN_RTOL = 0.3  # of its linearised stiffness, at best; its nodes touch the seabed one by one

@@ -11,10 +11,10 @@ import numpy as np
 from fowtio.alerts import Alert
 from fowtio.study.turbine.lin_files import FAST7, LinFiles
 from fowtio.study.turbine.linearised.masses import SURGE_AND_PITCH, SplitMasses
-from model.reuse import cached_property
-from model.turbine.linearisation import separation
-from model.turbine.linearisation.derivatives import PITCH, WIND
-from model.turbine.structure.turbine import PitchInput, TurbineMatrices
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation import separation
+from fowtio_model.turbine.linearisation.derivatives import PITCH, WIND
+from fowtio_model.turbine.structure.turbine import PitchInput, TurbineMatrices
 
 PITCH_STEP = 0.01  # rad
 

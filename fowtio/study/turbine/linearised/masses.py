@@ -14,15 +14,15 @@ from fowtio.alerts import Alert
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.study.turbine.lin_files import FAST7, LinFiles
 from fowtio.study.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
-from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
-from model.dynamics.dofs import platform_rotation
-from model.dynamics.force import ConstantMatrices
-from model.reuse import cached_property
-from model.turbine.linearisation.derivatives import Derivatives
-from model.turbine.linearisation.mbc import mean_mass
-from model.turbine.linearisation.separation import Separation
-from model.turbine.linearisation.turbine import fixed_frame
-from model.turbine.structure.frame import Frame, displaced_point
+from fowtio_model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
+from fowtio_model.dynamics.dofs import platform_rotation
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation.derivatives import Derivatives
+from fowtio_model.turbine.linearisation.mbc import mean_mass
+from fowtio_model.turbine.linearisation.separation import Separation
+from fowtio_model.turbine.linearisation.turbine import fixed_frame
+from fowtio_model.turbine.structure.frame import Frame, displaced_point
 
 # Differences between mass matrices, relative to that of the turbine
 SAME_MASS = 0.02  # four digits of a whole floater leave 0.015

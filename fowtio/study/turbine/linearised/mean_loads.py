@@ -13,10 +13,10 @@ from fowtio.study.turbine.lin_files import FAST7, LinFiles, motion_alerts
 from fowtio.study.turbine.linearised.damping import SplitDamping
 from fowtio.study.turbine.linearised.masses import SURGE_AND_PITCH, SplitMasses
 from fowtio.study.turbine.structure import Below
-from model.reuse import cached_property
-from model.turbine.linearisation.derivatives import WIND
-from model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
-from model.turbine.linearisation.mean_load import MeanLoads
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation.derivatives import WIND
+from fowtio_model.turbine.linearisation.load_inputs import TOWER_BASE_LOADS
+from fowtio_model.turbine.linearisation.mean_load import MeanLoads
 
 _TOWER_SLENDERNESS = 15  # height over mean diameter of the NREL 5-MW and IEA 15-MW towers
 

@@ -8,10 +8,10 @@ from fowtio.study.turbine.lin_files import FAST7
 from fowtio.study.turbine.linearised.masses import SplitMasses
 from fowtio.study.turbine.linearised.mean_loads import first_known
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.turbine.linearisation.derivatives import TORQUE, WIND
-from model.turbine.linearisation.generic_rotor import (
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.turbine.linearisation.derivatives import TORQUE, WIND
+from fowtio_model.turbine.linearisation.generic_rotor import (
     MEAN,
     PER_PITCH,
     PER_SPEED,
@@ -21,8 +21,8 @@ from model.turbine.linearisation.generic_rotor import (
     THRUST,
     LinearisedLoads,
 )
-from model.turbine.linearisation.rotor import FreeRotor
-from model.turbine.linearisation.turbine import GENERATOR
+from fowtio_model.turbine.linearisation.rotor import FreeRotor
+from fowtio_model.turbine.linearisation.turbine import GENERATOR
 
 
 def free_rotor(linearised: LinearisedTurbine) -> FreeRotor:

@@ -10,14 +10,14 @@ import numpy as np
 from fowtio.study.turbine.lin_files import has_euler_angles
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine
-from model.conventions import attitude_angles, euler_angles, rotation
-from model.dynamics.force import ConstantMatrices
-from model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
-from model.turbine.linearisation.finite_steps import weight_slopes
-from model.turbine.linearisation.load_inputs import SAME_POINT
-from model.turbine.structure.contributions import turbine_contribution
-from model.turbine.structure.frame import displaced_point
-from model.turbine.structure.matrices import structural_matrices
+from fowtio_model.conventions import attitude_angles, euler_angles, rotation
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.turbine.linearisation.derivatives import SLOWEST_SUPPORT
+from fowtio_model.turbine.linearisation.finite_steps import weight_slopes
+from fowtio_model.turbine.linearisation.load_inputs import SAME_POINT
+from fowtio_model.turbine.structure.contributions import turbine_contribution
+from fowtio_model.turbine.structure.frame import displaced_point
+from fowtio_model.turbine.structure.matrices import structural_matrices
 
 Lines = Literal["MAP++", "MoorDyn", "unknown", "none"]
 MEMBER_SHARE = 0.01  # of the whole mass; less is that of braces, which change no period

@@ -17,22 +17,22 @@ from fowtio.study.turbine.linearised.masses import NEGLIGIBLE, Candidates, Split
 from fowtio.study.turbine.linearised.mean_loads import OperatingLoads
 from fowtio.study.turbine.linearised.wind_check import wind_alerts
 from fowtio.study.turbine.structure import CONTENTS
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.dynamics.force import ConstantMatrices
-from model.reuse import cached_property
-from model.turbine.linearisation import separation
-from model.turbine.linearisation.at_rest import in_equilibrium
-from model.turbine.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
-from model.turbine.linearisation.reassembly import eigenvalue_error
-from model.turbine.linearisation.state_space import Linearisation
-from model.turbine.linearisation.substructure import hull_modes, subdyn_states
-from model.turbine.linearisation.turbine import GENERATOR, fixed_frame, second_order
-from model.turbine.structure.contributions import turbine_contribution
-from model.turbine.structure.elastic_base import BaseModes
-from model.turbine.structure.frame import Frame
-from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import TurbineMatrices, mounted
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.reuse import cached_property
+from fowtio_model.turbine.linearisation import separation
+from fowtio_model.turbine.linearisation.at_rest import in_equilibrium
+from fowtio_model.turbine.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
+from fowtio_model.turbine.linearisation.reassembly import eigenvalue_error
+from fowtio_model.turbine.linearisation.state_space import Linearisation
+from fowtio_model.turbine.linearisation.substructure import hull_modes, subdyn_states
+from fowtio_model.turbine.linearisation.turbine import GENERATOR, fixed_frame, second_order
+from fowtio_model.turbine.structure.contributions import turbine_contribution
+from fowtio_model.turbine.structure.elastic_base import BaseModes
+from fowtio_model.turbine.structure.frame import Frame
+from fowtio_model.turbine.structure.tower import TOWER_MODES
+from fowtio_model.turbine.structure.turbine import TurbineMatrices, mounted
 
 EIGENVALUE_RTOL = 0.05  # it stands for 10 % of a stiffness
 SLOWEST_MOORED, SLOWEST_TOWER = 0.03, 1.0  # rad/s, of natural modes

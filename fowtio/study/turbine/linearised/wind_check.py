@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import Alert
 from fowtio.study.turbine.lin_files import FAST7, IDLING
 from fowtio.study.turbine.linearised.mean_loads import OperatingLoads
-from model.turbine.linearisation.derivatives import WIND
+from fowtio_model.turbine.linearisation.derivatives import WIND
 
 WIND_RTOL = 0.25  # of a thrust or its derivative, between two ways to obtain it
 

@@ -42,8 +42,8 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.hydro.wamit import read_wamit
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
 from fowtio.progress import sent_to
-from model.environment.airy import wavenumber
-from model.sizing.families import oc4, semisubmersible, tension_leg_platform
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.sizing.families import oc4, semisubmersible, tension_leg_platform
 
 HEMISPHERE = [(10 * np.sin(a), -10 * np.cos(a)) for a in np.linspace(np.pi / 2, 0.0, 9)]
 SPAR = """title = "small spar"

@@ -20,7 +20,7 @@ from fowtio.design.bem.solver import (
 )
 from fowtio.design.hull.file import read_hull
 from fowtio.design.hull.meshes import barge_mesh, spar_mesh
-from model.hydro.far_field import far_field_drift
+from fowtio_model.hydro.far_field import far_field_drift
 
 pytestmark = pytest.mark.extended
 

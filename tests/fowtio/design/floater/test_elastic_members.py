@@ -11,7 +11,7 @@ from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.model import HULL_OPTIONS
 from fowtio.openfast.runs import Plan, write_runs
 from fowtio.study.design_physics import with_design_physics
-from model.conventions import PLATFORM_DOFS
+from fowtio_model.conventions import PLATFORM_DOFS
 from validation.scripts import hull_frame
 
 pytestmark = pytest.mark.extended

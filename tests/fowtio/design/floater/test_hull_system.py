@@ -26,20 +26,20 @@ from fowtio.errors import CaseError, FowtioError, ModelError
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.edit import set_values
 from fowtio.study.building.operating_points import assemble_study
-from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
-from model.environment.airy import wavenumber
-from model.hydro.database import interpolate
-from model.hydro.strip.drag import drag_members
-from model.sizing.families import oc4, semisubmersible
-from model.sizing.hull import morison_members
-from model.sizing.lines import LineType, length_for_stiffness
-from model.system.assemble import assemble, equilibrium, natural_modes
-from model.turbine.structure.contributions import (
+from fowtio_model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
+from fowtio_model.environment.airy import wavenumber
+from fowtio_model.hydro.database import interpolate
+from fowtio_model.hydro.strip.drag import drag_members
+from fowtio_model.sizing.families import oc4, semisubmersible
+from fowtio_model.sizing.hull import morison_members
+from fowtio_model.sizing.lines import LineType, length_for_stiffness
+from fowtio_model.system.assemble import assemble, equilibrium, natural_modes
+from fowtio_model.turbine.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.turbine.structure.matrices import structural_matrices
+from fowtio_model.turbine.structure.matrices import structural_matrices
 
 pytestmark = pytest.mark.extended
 

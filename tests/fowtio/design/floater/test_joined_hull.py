@@ -19,11 +19,11 @@ from fowtio.resources import case_folder, template_folder
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.hull_file import read_study_hull
-from model.conventions import move_matrix
-from model.sizing.families import semisubmersible
-from model.sizing.joined_hull import JoinedHull
-from model.sizing.members import MemberLayout
-from model.sizing.tanks import TankLayout
+from fowtio_model.conventions import move_matrix
+from fowtio_model.sizing.families import semisubmersible
+from fowtio_model.sizing.joined_hull import JoinedHull
+from fowtio_model.sizing.members import MemberLayout
+from fowtio_model.sizing.tanks import TankLayout
 
 THREE_COLUMNS = (template_folder("hulls") / "members.toml").read_text(encoding="utf-8")
 POLYGON = 2e-4  # a circle has 96 corners, and its intersections differ by this much

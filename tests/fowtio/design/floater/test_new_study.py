@@ -22,11 +22,11 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.scene.panels import normals
 from fowtio.study.building.operating_points import assemble_study, check_study
-from model.hydro.coefficients import excitation_at, radiation_at
-from model.sizing.lines import state_under_thrust
-from model.sizing.station_keeping import DYNAMICS, catenary_mooring
-from model.turbine.aero.performance import rotor_derivatives, rotor_performance
-from model.values import differences, fingerprint
+from fowtio_model.hydro.coefficients import excitation_at, radiation_at
+from fowtio_model.sizing.lines import state_under_thrust
+from fowtio_model.sizing.station_keeping import DYNAMICS, catenary_mooring
+from fowtio_model.turbine.aero.performance import rotor_derivatives, rotor_performance
+from fowtio_model.values import differences, fingerprint
 
 pytestmark = pytest.mark.extended
 

@@ -12,8 +12,8 @@ from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
 from fowtio.resources import template_folder
 from fowtio.study.building.operating_points import assemble_study
-from model.turbine.structure.tube import TowerTube, tube_of, with_tube
-from model.values import differences
+from fowtio_model.turbine.structure.tube import TowerTube, tube_of, with_tube
+from fowtio_model.values import differences
 from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 

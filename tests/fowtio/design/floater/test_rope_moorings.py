@@ -13,9 +13,9 @@ from fowtio.design.hull.file import hull_dimensions
 from fowtio.design.optimisation.run import designs_of
 from fowtio.errors import ModelError
 from fowtio.resources import template_folder
-from model.dynamics.equilibrium import equilibrium
-from model.mooring.quasi_static import QuasiStaticMooring
-from model.mooring.system import mooring_state
+from fowtio_model.dynamics.equilibrium import equilibrium
+from fowtio_model.mooring.quasi_static import QuasiStaticMooring
+from fowtio_model.mooring.system import mooring_state
 from tests.support import SEARCHES
 
 pytestmark = pytest.mark.extended

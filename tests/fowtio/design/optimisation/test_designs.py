@@ -11,11 +11,11 @@ from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.optimisation.evaluate import evaluate
 from fowtio.design.optimisation.labels import name_in_sentence, violation_text
 from fowtio.design.optimisation.run import designs_of
-from model.environment.current import Current
-from model.environment.sea import SeaState
-from model.sizing.quantities import QUANTITIES, RESPONSE, VERDICT, Constraint, check_name
-from model.sizing.space import DesignSpace, DesignVariable
-from model.turbine.aero.aerodynamics import Parked
+from fowtio_model.environment.current import Current
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.sizing.quantities import QUANTITIES, RESPONSE, VERDICT, Constraint, check_name
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.turbine.aero.aerodynamics import Parked
 from tests.support import SEARCHES
 
 pytestmark = pytest.mark.extended

@@ -17,8 +17,8 @@ from fowtio.design.optimisation.run import designs_of, optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
 from fowtio.errors import CaseError
 from fowtio.report.folder import write_document
-from model.sizing.quantities import Constraint, Evaluation
-from model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.sizing.quantities import Constraint, Evaluation
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
 from tests.support import SEARCHES
 
 

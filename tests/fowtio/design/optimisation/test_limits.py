@@ -13,8 +13,8 @@ from fowtio.design.optimisation.limits import Bound, explain
 from fowtio.design.optimisation.results import StageResult
 from fowtio.design.optimisation.slopes import descend
 from fowtio.study.study_file import DesignLimits
-from model.sizing.quantities import Constraint, Evaluation, split_name
-from model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.sizing.quantities import Constraint, Evaluation, split_name
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
 
 
 def at_most(quantity, limit=1.0):

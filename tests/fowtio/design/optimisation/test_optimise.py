@@ -21,9 +21,9 @@ from fowtio.design.optimisation.run import designs_of, optimise_study
 from fowtio.design.optimisation.search import pareto_front, polish, search
 from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.parallel import workers
-from model.environment.metocean.joint_distribution import variable_to_normal
-from model.sizing.quantities import Evaluation
-from model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.environment.metocean.joint_distribution import variable_to_normal
+from fowtio_model.sizing.quantities import Evaluation
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
 from tests.support import ROOT
 from validation.scripts import source_results
 

@@ -21,8 +21,8 @@ from fowtio.design.optimisation.statements import assumptions, sensitivity_state
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
-from model.sizing.quantities import QUANTITIES, Constraint, split_name
-from model.sizing.space import DIMENSIONS, DesignVariable
+from fowtio_model.sizing.quantities import QUANTITIES, Constraint, split_name
+from fowtio_model.sizing.space import DIMENSIONS, DesignVariable
 from validation.tools.published import completed
 
 pytestmark = pytest.mark.extended

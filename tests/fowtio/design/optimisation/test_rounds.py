@@ -13,8 +13,8 @@ from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.rounds import StageSearch
 from fowtio.design.optimisation.verification import NO_SHUTDOWNS, Verification
 from fowtio.errors import FileInUseError
-from model.sizing.quantities import Constraint, Evaluation
-from model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.sizing.quantities import Constraint, Evaluation
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
 
 OFFSET = "offset_utilisation"
 COARSE, STATIONARY, SHUTDOWNS = (True, False), (False, False), (False, True)

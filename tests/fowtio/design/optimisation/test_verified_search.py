@@ -16,10 +16,10 @@ from fowtio.design.optimisation.slopes import descend
 from fowtio.lifetime import streaming
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.directions import Directions
-from model.sizing.cost import Prices, tower_cost
-from model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, Evaluation
-from model.sizing.space import DesignSpace, DesignVariable
-from model.sizing.tanks import Ballast, Tank
+from fowtio_model.sizing.cost import Prices, tower_cost
+from fowtio_model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, Evaluation
+from fowtio_model.sizing.space import DesignSpace, DesignVariable
+from fowtio_model.sizing.tanks import Ballast, Tank
 
 HULL = """kind = "semi"
 diameter = 12.0

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from model.system.speed_loop import Margins
+from fowtio_model.system.speed_loop import Margins
 
 SEA = fowtio.SeaState(significant_height=3.0, peak_period=10.0)
 CASES = (

@@ -12,11 +12,11 @@ from fowtio.analysis.load_case_points import as_operating_points
 from fowtio.export.fmu.build_tables import incoherent_forces, spectral_factor
 from fowtio.export.fmu.linear_model import linearise
 from fowtio.study.building.operating_points import check_study
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.dofs import reindex
-from model.hydro.coefficients import infinite_added_mass
-from model.state_space.ports import force_ports
-from model.turbine.structure.dampers import Damper
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.hydro.coefficients import infinite_added_mass
+from fowtio_model.state_space.ports import force_ports
+from fowtio_model.turbine.structure.dampers import Damper
 from tests.support.deck_variants import OFF_CENTRE, VARIANTS, write_deck
 from validation.tools.third_party import SHARED
 

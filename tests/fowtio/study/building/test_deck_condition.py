@@ -15,7 +15,7 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.from_deck import write_deck_study
 from fowtio.study.study_file import load
-from model.values import differences
+from fowtio_model.values import differences
 from tests.support.deck_variants import VARIANTS, change, each_blade, write_deck
 
 HAWC = {"WindType": 5, "RefHt_Hawc": 66, "URef": 12, "dx": 11.25, "ny": 33, "nz": 33, "dz": 4}

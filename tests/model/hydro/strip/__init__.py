@@ -1,1 +1,1 @@
-"""Tests of `model.hydro.strip`."""
+"""Tests of `fowtio_model.hydro.strip`."""

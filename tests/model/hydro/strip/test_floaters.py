@@ -11,7 +11,7 @@ from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import set_table, set_values
-from model.environment.sea import wave_spectrum
+from fowtio_model.environment.sea import wave_spectrum
 from tests.support import driver_cases as cases
 
 

@@ -12,19 +12,22 @@ from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.deck.qtf import stretches_waves
 from fowtio.resources import case_folder
-from model.conventions import PLATFORM_DOFS
-from model.dynamics.excitation import input_spectra
-from model.dynamics.force import ConstantMatrices
-from model.dynamics.settings import Settings
-from model.dynamics.solve import solve
-from model.environment.current import Current, current_velocity
-from model.frequencies import integration_weights
-from model.hydro.coefficients import excitation_at
-from model.hydro.drag.elements import steady_drag
-from model.hydro.qtf import QTF
-from model.hydro.strip.drag import drag_members, surface_drag
-from model.system.response import drag_forces
-from model.turbine.structure.contributions import hydrostatic_contribution, platform_contribution
+from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.dynamics.excitation import input_spectra
+from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.dynamics.solve import solve
+from fowtio_model.environment.current import Current, current_velocity
+from fowtio_model.frequencies import integration_weights
+from fowtio_model.hydro.coefficients import excitation_at
+from fowtio_model.hydro.drag.elements import steady_drag
+from fowtio_model.hydro.qtf import QTF
+from fowtio_model.hydro.strip.drag import drag_members, surface_drag
+from fowtio_model.system.response import drag_forces
+from fowtio_model.turbine.structure.contributions import (
+    hydrostatic_contribution,
+    platform_contribution,
+)
 from tests.support import driver_cases as cases
 from tests.support.hydro_cases import with_wave_drift
 

@@ -1,0 +1,136 @@
+"""Steady current over depth, as OpenFAST's SeaState defines it.
+
+Theory: docs/theory/theory.md#hull
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from fowtio_model.conventions import unit_vector
+from fowtio_model.environment.airy import intrinsic_frequency, wavenumber
+from fowtio_model.names import explains_mistakes
+
+
+@explains_mistakes()
+@dataclass(frozen=True, kw_only=True)
+class Current:
+    """Sub-surface, near-surface and depth-independent parts of a steady current.
+
+    Attributes
+    ----------
+    sub_surface, near_surface, depth_independent : float
+        Speeds at still water [m/s]. The first follows the 1/7 power law, the second falls linearly
+        to zero at `near_surface_depth`.
+    sub_surface_heading, near_surface_heading, depth_independent_heading : float
+        Directions of propagation [rad].
+    near_surface_depth : float
+        Depth at which the near-surface part ends [m].
+    depth : float
+        Water depth [m].
+    """
+
+    sub_surface: float = 0.0
+    sub_surface_heading: float = 0.0
+    near_surface: float = 0.0
+    near_surface_depth: float = 20.0
+    near_surface_heading: float = 0.0
+    depth_independent: float = 0.0
+    depth_independent_heading: float = 0.0
+    depth: float = np.inf
+
+    @property
+    def still(self) -> bool:
+        """Whether there is no current."""
+        return self.sub_surface == self.near_surface == self.depth_independent == 0.0
+
+    @property
+    def surface_speed(self) -> float:
+        """The speed of all parts together at still water [m/s]."""
+        return float(np.linalg.norm(current_velocity(self, 0.0)))
+
+
+def current_velocity(current: Current, z: ArrayLike) -> NDArray:
+    """Return the velocity of a current.
+
+    Source: SeaState manual, section on currents.
+
+    Parameters
+    ----------
+    current : Current
+        The speeds and headings of its three parts.
+    z : (...) array
+        Heights [m]. The velocity is zero above still water.
+
+    Returns
+    -------
+    (..., 3) array
+        Sum of the three parts [m/s].
+    """
+    z = np.asarray(z, dtype=float)
+
+    def ramp(depth: float) -> NDArray:
+        """Return a profile that falls linearly from 1 at still water to 0 at a depth [m]."""
+        return np.clip((z + depth) / depth, 0.0, 1.0)
+
+    uniform = np.ones_like(z)
+    power_law = uniform if np.isinf(current.depth) else ramp(current.depth) ** (1 / 7)
+    parts = (
+        (current.sub_surface * power_law, current.sub_surface_heading),
+        (current.near_surface * ramp(current.near_surface_depth), current.near_surface_heading),
+        (current.depth_independent * uniform, current.depth_independent_heading),
+    )
+    wet = z <= 0
+    velocity = np.zeros((*z.shape, 3))
+    for speed, heading in parts:
+        velocity[..., :2] += np.multiply.outer(wet * speed, unit_vector(heading))
+    return velocity
+
+
+@dataclass(frozen=True)
+class WavesOnCurrent:
+    """The effect of a current on a wave spectrum: it removes the waves that it blocks.
+
+    Source: Bretherton and Garrett (1968), for the conservation of wave action.
+
+    Attributes
+    ----------
+    speed : float
+        Component U of the surface current along the waves [m/s].
+    depth, gravity : float
+        Water depth [m] and acceleration of gravity [m/s²].
+    scaled : bool
+        Whether the spectrum is that outside the current. The flux of wave action S (c_g + U) / σ
+        is then conserved.
+    """
+
+    speed: float
+    depth: float
+    gravity: float
+    scaled: bool
+
+    def factor(self, omega: NDArray) -> NDArray:
+        """Return the factor on the wave spectrum at frequencies ω [rad/s]; zero for blocked waves.
+
+        Other waves have 1 or, if `scaled`, c_g(ω) / (c_g(σ) + U) · σ / ω, with the group velocity
+        c_g and the intrinsic frequency σ.
+        """
+        omega = np.maximum(omega, 1e-6)
+        intrinsic = intrinsic_frequency(omega, self.speed, self.depth, self.gravity)
+        passes = np.isfinite(intrinsic)
+        if not self.scaled:
+            return passes * 1.0
+
+        # c_g = dω/dk outside and inside the current, by central differences.
+        intrinsic = np.where(passes, intrinsic, omega)
+        frequencies = np.array([omega, intrinsic])
+        k_below = wavenumber((1 - 1e-6) * frequencies, self.depth, self.gravity)
+        k_above = wavenumber((1 + 1e-6) * frequencies, self.depth, self.gravity)
+        cg_outside, cg_inside = 2e-6 * frequencies / (k_above - k_below)
+
+        # The factor is singular at the blocking frequency, where the waves would break.
+        transport_speed = np.maximum(cg_inside + self.speed, 0.05 * cg_inside)
+        return passes * cg_outside / transport_speed * intrinsic / omega
