@@ -62,7 +62,9 @@ class Site:
     report: MetoceanReport | None = None
     model: JointDistribution
     depth: float = entry("WaterDepth", LENGTH, "water depth")
-    wind_height: float = entry("WindHeight", LENGTH, "height of the wind speeds below", 10.0)
+    wind_height: float = entry(
+        "WindHeight", LENGTH, "height of the wind speeds in the distribution", 10.0
+    )
     hub_height: float = entry("HubHeight", LENGTH, "height of the turbine's hub")
     shear: float = entry(
         "ShearExp", number(minimum=0), "exponent of the wind profile", Conditions.shear
@@ -91,7 +93,10 @@ class Site:
         "OneYearCurrent", _SPEED, "surface current of one year; DEFAULT: ExtremeCurrent", None
     )
     extreme_current: float | None = entry(
-        "ExtremeCurrent", _SPEED, "surface current of 50 years; DEFAULT: the largest above", None
+        "ExtremeCurrent",
+        _SPEED,
+        "surface current of 50 years; DEFAULT: the largest other current",
+        None,
     )
     low_tide: float = entry("LowTide", _BELOW, "lowest astronomical tide, from mean sea level", 0.0)
     high_tide: float = entry("HighTide", _ABOVE, "highest astronomical tide", 0.0)
@@ -115,11 +120,11 @@ class Site:
 
 
 _PARAMETERS = (
-    Value("Variable", "variable", TEXT, "wind_speed first"),
+    Value("Variable", "variable", TEXT, "name of the variable, with wind_speed first"),
     Value("Family", "family", choice(FAMILIES), "distribution of the variable"),
     Value("Parameter", "parameter", TEXT, "parameter of the distribution"),
     Value("Form", "form", choice(FORMS), "dependence on x: c1, c1 + c2 x^c3, c1 + c2 exp(c3 x)"),
-    Value("Given", "given", TEXT, "x, a variable of rows above", None),
+    Value("Given", "given", TEXT, "variable x, from an earlier row", None),
     Value("C1", "c1", number(), "coefficient"),
     Value("C2", "c2", number(), "coefficient", None),
     Value("C3", "c3", number(), "coefficient", None),
@@ -128,7 +133,7 @@ _DEPENDENCE = Value(
     "Dependence",
     "dependence",
     choice(("given", "unknown")),
-    "of the waves on the wind; unknown: the highest seas may occur at any wind speed",
+    "dependence of the waves on the wind; unknown: the highest seas may occur at any wind speed",
     "given",
 )
 _DIRECTIONS = (

@@ -10,7 +10,8 @@ from fowtio.lifetime.site import Site
 from fowtio.results.checks.hull import draft
 from fowtio.results.checks.registry import Finding, check, run_checks
 
-_DEEPER = 0.1  # fraction of the depth that changes the length and pretension of mooring lines
+DEEPER = 0.1  # fraction of the depth that changes the length and pretension of mooring lines
+SAME_HUB = 0.01  # relative difference of the heights
 
 
 def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
@@ -41,7 +42,7 @@ def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
             f" {site.path.name} has {site.depth:g} m of water.",
             severity=ERROR,
         )
-    elif abs(site.depth / model.depth - 1) > _DEEPER:
+    elif abs(site.depth / model.depth - 1) > DEEPER:
         yield Finding(
             "other_depth",
             "Moorings and wave loads do not suit the site, because they are computed for the"
@@ -56,7 +57,7 @@ def _site_hub(model: Model, site: Site) -> Iterator[Finding]:
     A hundredth of the height changes the wind by 0.1 %.
     """
     height = model.structure.hub_height
-    if abs(height / site.hub_height - 1) > 0.01:
+    if abs(height / site.hub_height - 1) > SAME_HUB:
         yield Finding(
             "other_height",
             f"The wind speeds of the site are converted to the model's hub, which is {height:.4g}"

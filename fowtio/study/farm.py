@@ -22,8 +22,8 @@ class FloaterEntry:
     """A row of table FLOATERS."""
 
     name: str = entry("Floater", TEXT, "name; row N is TurbineN in the shared moorings")
-    x: float = entry("X", number("m"), "position of its origin")
-    y: float = entry("Y", number("m"), "position of its origin")
+    x: float = entry("X", number("m"), "position of the floater's origin")
+    y: float = entry("Y", number("m"), "position of the floater's origin")
     heading: float = entry(
         "Heading", number("deg"), "direction of its x axis, counter-clockwise from +x", 0.0
     )
@@ -38,13 +38,16 @@ class WindEntry:
     case: str = entry("Case", TEXT, "name of the load case")
     floater: str = entry("Floater", TEXT, "name of the floater")
     wind_speed: float | None = entry(
-        "WindSpeed", number("m/s", minimum=0), "at its hub; -: that of the load case", None
+        "WindSpeed",
+        number("m/s", minimum=0),
+        "wind speed at the floater's hub; -: as in the load case",
+        None,
     )
     turbulence: str | float | None = entry(
-        "Turbulence", TURBULENCE, "class or intensity, 0 for none; -: that of the load case", None
+        "Turbulence", TURBULENCE, "class or intensity, 0 for none; -: as in the load case", None
     )
     wind_heading: float | None = entry(
-        "WindDir", number("deg"), "wind direction; -: that of the load case", None
+        "WindDir", number("deg"), "wind direction; -: as in the load case", None
     )
     line: int = 0
 

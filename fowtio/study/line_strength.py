@@ -49,7 +49,7 @@ class LineSpecification:
     diameter: float | None = entry("Diameter", number("m", above=0), "nominal diameter", None)
     breaking_load: float | None = entry("MBL", number("kN", above=0), "breaking load", None)
     slope: float | None = entry("Slope", _POSITIVE, "m of the T-N curve N R^m = K", None)
-    constant: float | None = entry("K", _POSITIVE, "K of that curve", None)
+    constant: float | None = entry("K", _POSITIVE, "K of the T-N curve", None)
     fatigue_factor: float | None = entry("DFF", _POSITIVE, "design fatigue factor", None)
     corrosion: float | None = entry(
         "Corrosion", number("mm/year", minimum=0), "loss of the diameter", None

@@ -189,19 +189,29 @@ _CURRENT_PARTS = (
         "further current at the surface, which falls linearly with depth",
         0.0,
     ),
-    Value("NearDir", "near_surface_heading", number("deg"), "its propagation direction", 0.0),
+    Value(
+        "NearDir",
+        "near_surface_heading",
+        number("deg"),
+        "propagation direction of NearCurrent",
+        0.0,
+    ),
     Value(
         "NearDepth",
         "near_surface_depth",
         number("m", above=0),
-        "depth at which it ends",
+        "depth at which NearCurrent ends",
         Current.near_surface_depth,
     ),
     Value(
         "UniformCurrent", "depth_independent", number("m/s"), "further current at all depths", 0.0
     ),
     Value(
-        "UniformDir", "depth_independent_heading", number("deg"), "its propagation direction", 0.0
+        "UniformDir",
+        "depth_independent_heading",
+        number("deg"),
+        "propagation direction of UniformCurrent",
+        0.0,
     ),
 )
 _LOAD_CASE = (
@@ -237,15 +247,15 @@ _LOAD_CASE = (
         "BladePitch",
         "blade_pitch",
         number("deg"),
-        "of a parked or idling turbine. Without wind, the rotor is as in the deck, unless the row"
-        " gives BladePitch, Azimuth, RotSpeed or YawError",
+        "blade pitch of a parked or idling turbine. Without wind, the rotor is as in the "
+        "deck, unless the row gives BladePitch, Azimuth, RotSpeed or YawError",
         np.pi / 2,
     ),
     Value(
         "Azimuth",
         "azimuth",
         number("deg"),
-        "of blade 1 of a parked turbine, from the top; -: any",
+        "azimuth of blade 1 of a parked turbine, from the top; -: any",
         None,
     ),
     Value(
@@ -259,7 +269,8 @@ _LOAD_CASE = (
         "Current",
         "current",
         _CURRENT,
-        "steady current at the surface, by the 1/7 power law below; 0: the deck's; still: none",
+        "steady current at the surface, with the 1/7 power law below; 0 takes the deck's "
+        "current, and still means none",
         0.0,
     ),
     Value(

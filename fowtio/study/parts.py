@@ -118,7 +118,9 @@ class Coefficient:
 
     kind: str = entry("Coefficient", _KIND, "diagonal damping term, or drag coefficient")
     of: str = entry("Of", TEXT, "platform motions, or members; * stands for any text", "*")
-    value: float | None = entry("Value", _COEFFICIENT, "in SI units; -: that of the model", None)
+    value: float | None = entry(
+        "Value", _COEFFICIENT, "value in SI units; -: the model's value", None
+    )
     fit: bool = entry("Fit", FLAG, "whether fowtio calibrate fits it", True)
     minimum: float = entry("Min", _COEFFICIENT, "lower bound of the fit", 0.0)
     maximum: float = entry("Max", number(above=0, infinite=True), "upper bound of the fit", np.inf)
@@ -187,7 +189,7 @@ class Parts:
         "PtfmMass", _MASS, "platform mass with ballast, without tower and turbine", None
     )
     platform_centre: np.ndarray | None = entry(
-        "PtfmCM", _POINT, "centre of that mass, x y z from the origin at still water", None
+        "PtfmCM", _POINT, "centre of PtfmMass, as x y z from the origin at still water", None
     )
     platform_inertia: np.ndarray | None = entry(
         "PtfmIner", _INERTIA, "roll, pitch and yaw inertia of the platform about PtfmCM", None
@@ -223,7 +225,7 @@ class Parts:
         "YawDamp", _COEFFICIENT, "damping of the yaw bearing in N m s/rad, as in ServoDyn", None
     )
     controller: Path | None = entry(
-        "ControllerFile", FILE, "ROSCO's DISCON.IN; it closes the loop with linearisations", None
+        "ControllerFile", FILE, "ROSCO's DISCON.IN, which closes the control loop", None
     )
     generic_controller: bool = entry(
         "GenericController", FLAG, "derive a controller from RotorPower and RatedSpeed", False
@@ -313,14 +315,23 @@ _TOWER_STATIONS = TableSchema(
     "tower",
     "TOWER",
     (
-        Value("Elevation", "height", number("m"), "above still water, ascending; a step twice"),
+        Value(
+            "Elevation",
+            "height",
+            number("m"),
+            "height above still water, ascending; list a step twice",
+        ),
         Value("OuterDiameter", "diameter", LENGTH, "outer diameter"),
         Value("Wall", "wall", LENGTH, "wall thickness"),
     ),
 )
 TOWER = (
     Value(
-        "TowerDensity", "tower_density", _DENSITY, "with flanges, bolts and paint", TOWER_DENSITY
+        "TowerDensity",
+        "tower_density",
+        _DENSITY,
+        "density of the tower, with flanges, bolts and paint",
+        TOWER_DENSITY,
     ),
     Value("TowerModulus", "tower_modulus", number("Pa", above=0), "Young's modulus", STEEL_MODULUS),
     _TOWER_STATIONS,
@@ -408,19 +419,34 @@ class RotorEntry:
     rated_speed: float = entry("RatedSpeed", _RPM, "rated rotor speed")
     minimum_speed: float = entry("MinSpeed", _RPM, "minimum rotor speed", 0.0)
     fine_pitch: float | None = entry(
-        "FinePitch", number("deg"), "blade pitch below rated; DEFAULT: of the largest power", None
+        "FinePitch",
+        number("deg"),
+        "blade pitch below rated wind speed; DEFAULT: the pitch of the largest power",
+        None,
     )
     torque_law: str = entry(
-        "TorqueLaw", choice(tuple(TORQUE_LAWS)), "generator torque above rated", "constant_power"
+        "TorqueLaw",
+        choice(tuple(TORQUE_LAWS)),
+        "law of the generator torque above rated wind speed",
+        "constant_power",
     )
     loop_frequency: float | None = entry(
-        "SpeedLoopFreq", _OMEGA, "natural frequency of the speed control; RotorTable: 0.2", None
+        "SpeedLoopFreq",
+        _OMEGA,
+        "natural frequency of the speed control; with a RotorTable by default 0.2",
+        None,
     )
     loop_damping: float | None = entry(
-        "SpeedLoopDamp", number(above=0), "its damping ratio; RotorTable: 0.7", None
+        "SpeedLoopDamp",
+        number(above=0),
+        "damping ratio of the speed control; with a RotorTable by default 0.7",
+        None,
     )
     platform_feedback: float | None = entry(
-        "FloatGain", _GAIN, "blade pitch per velocity of the nacelle; RotorTable: 0", None
+        "FloatGain",
+        _GAIN,
+        "blade pitch per velocity of the nacelle; with a RotorTable by default 0",
+        None,
     )
     rating_source: str = ""  # of rated values that the study leaves to its deck
 

@@ -16,7 +16,9 @@ POINTS = TableSchema(
     "points",
     "POINTS",
     (
-        Value("Name", "name", TEXT, "a letter, then letters, digits and underscores"),
+        Value(
+            "Name", "name", TEXT, "name of letters, digits and underscores, beginning with a letter"
+        ),
         Value("X", "x", number("m"), "position at rest, from the origin"),
         Value("Y", "y", number("m"), "position at rest, from the origin"),
         Value("Z", "z", number("m"), "height above still water"),

@@ -17,7 +17,10 @@ from fowtio.study.schemas.schema import Contents, TableSchema, Value, defaults_o
 from fowtio_model.timeseries.measurement import wave_spectrum
 
 VALIDATION, CALIBRATION = "validation", "calibration"
-_USE, _USE_HELP = choice((VALIDATION, CALIBRATION)), "calibration: the model was fitted to it"
+_USE, _USE_HELP = (
+    choice((VALIDATION, CALIBRATION)),
+    "purpose of the data; calibration means that the model was fitted to them",
+)
 _PERCENT = number("%", above=0)
 
 
@@ -126,8 +129,8 @@ class Reference(RecordSetup):
     grid_spacing: float | None = entry(
         "GridSpacing",
         number("m", above=0),
-        "distance of the points of the records' wind field, which the model adopts; -: that of"
-        " WindFields or of the deck's field, or else WindGrid",
+        "spacing of the records' wind field, which the model adopts; -: from WindFields, the "
+        "deck or WindGrid",
         None,
     )
     line: int = 0
@@ -150,11 +153,15 @@ class DecayReference(RecordSetup):
     turbine: str | None = entry(
         "Turbine",
         choice(("operating", "parked", "idling")),
-        "in wind: operating, parked or idling; -: as in the deck",
+        "condition of the turbine in wind; -: as in the deck",
         None,
     )
-    blade_pitch: float = entry("BladePitch", number("deg"), "if parked or idling", np.pi / 2)
-    azimuth: float | None = entry("Azimuth", number("deg"), "of blade 1, if parked; -: any", None)
+    blade_pitch: float = entry(
+        "BladePitch", number("deg"), "blade pitch, if parked or idling", np.pi / 2
+    )
+    azimuth: float | None = entry(
+        "Azimuth", number("deg"), "azimuth of blade 1, if parked; -: any", None
+    )
     rotor_speed: float | None = entry(
         "RotSpeed", number("rpm", minimum=0), "as in table LOAD CASES; -: as in the deck", None
     )
@@ -210,7 +217,12 @@ def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:
 _RATIO = number(above=0)
 _RECORDING = defaults_of(
     RecordSetup,
-    Value("FroudeScale", "scale", _RATIO, "70 for files at 1:70; all other columns are full scale"),
+    Value(
+        "FroudeScale",
+        "scale",
+        _RATIO,
+        "model scale, such as 70 for 1:70; all other columns are full scale",
+    ),
     Value("DensityRatio", "density_ratio", _RATIO, "water density of the study over the basin's"),
     Value("Window", "window", _vector("start end", "s"), "part of the record to use; -: all"),
     Value(

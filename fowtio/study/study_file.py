@@ -227,15 +227,23 @@ class LinearisationEntry:
 
     wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed at hub height; 0: parked")
     files: tuple[Path, ...] = entry("LinFiles", _LIN_FILES, "linearisation files of all azimuths")
-    deck: Path | None = entry("LinDeck", FILE, "deck that made them, if it is available", None)
+    deck: Path | None = entry(
+        "LinDeck", FILE, "deck that made the linearisation files, if it is available", None
+    )
     mass: str = entry(
-        "MassMatrix", _MASS, "deck: from ElastoDyn, even if the files give it", "auto"
+        "MassMatrix",
+        _MASS,
+        "source of the mass matrix; deck takes it from ElastoDyn, even if the files give it",
+        "auto",
     )
     contents: str = entry(
-        "Contents", _CONTENTS, "without LinDeck: turbine alone, dry floater or whole system", "auto"
+        "Contents",
+        _CONTENTS,
+        "what files without a LinDeck contain: turbine alone, dry floater or whole system",
+        "auto",
     )
     damping: np.ndarray | None = entry(
-        "LinDamping", MATRIX, "without LinDeck: AddBLin of the linearised model; -: detected", None
+        "LinDamping", MATRIX, "AddBLin of a linearised model without a LinDeck; -: detected", None
     )
     thrust: float | None = entry(
         "Thrust", number("N"), "mean aerodynamic thrust; -: from the outputs of the files", None
@@ -260,17 +268,21 @@ class Options:
     surface_drag: str = entry(
         "SurfaceDrag",
         _SURFACE,
-        "mean and low-frequency drag above still water; deck: if it has wave stretching",
+        "mean and low-frequency drag above still water; deck includes it if the deck has wave"
+        " stretching",
         "deck",
     )
     line_dynamics: str = entry(
         "LineDynamics",
         _LINES,
-        "dynamic or quasi-static mooring; deck: dynamic with a MoorDyn file",
+        "dynamic or quasi-static mooring; deck means dynamic if there is a MoorDyn file",
         "deck",
     )
     tower_drag: str = entry(
-        "TowerDrag", _SWITCH, "wind loads on the tower of AeroDyn's file; deck: as TwrAero", "deck"
+        "TowerDrag",
+        _SWITCH,
+        "wind loads on the tower of AeroDyn's file; deck follows TwrAero",
+        "deck",
     )
     hull_modes: int | None = entry(
         "HullModes",
@@ -297,27 +309,28 @@ class Options:
     wind_inputs: str = entry(
         "WindInputs",
         _INPUTS,
-        "wind gradients by theory, or by the blade inputs of linearisations",
+        "forces of wind gradients by theory, or by the blade inputs of linearisations",
         "rotor",
     )
     turbine_model: str = entry(
         "TurbineModel",
         _TURBINE_MODEL,
-        "operating turbine: the blade model, or the matrices of the linearisations; auto: the blade"
-        " model if the files allow it",
+        "model of the operating turbine: the blade model, or the matrices of the "
+        "linearisations; auto prefers the blade model",
         "auto",
     )
     rotor_loads: str = entry(
         "RotorLoads",
         _ROTOR_LOADS,
-        "with a controller: thrust and torque by AeroDyn's blades, or by the controller's rotor"
-        " table",
+        "source of thrust and torque in closed loop: AeroDyn's blades, or the controller's "
+        "rotor table",
         "blades",
     )
     inflow: str = entry(
         "Inflow",
         _INFLOW,
-        "in closed loop: dynamic inflow or equilibrium wake; deck: as in AeroDyn, or else dynamic",
+        "dynamic inflow or equilibrium wake in closed loop; deck follows AeroDyn, and is "
+        "otherwise dynamic",
         "deck",
     )
     inflow_time: float | None = entry(
@@ -395,7 +408,8 @@ DESIGN_BASIS = tuple(
             "AirGapLimit",
             "air_gap_limit",
             number("m"),
-            "smallest air gap below AirGapPoints, or if stated below the tower base",
+            "smallest allowed air gap below AirGapPoints; without such points, a given limit "
+            "applies to the tower base",
             1.5,
         ),
         (
@@ -403,40 +417,70 @@ DESIGN_BASIS = tuple(
             "overspeed_limit",
             number(above=1, maximum=MAX_OVERSPEED),
             "largest rotor speed in power production, over the rated speed",
-            "that at which the controller shuts down, or 1.2",
+            "the controller's shutdown speed, or 1.2",
         ),
         (
             "DesignCurrent",
             "design_current",
             number("m/s", minimum=0, maximum=MAX_CURRENT),
-            "surface current of the design load cases to which no site, row or deck gives one",
+            "surface current of design load cases that have no other current",
             0.5,
         ),
         ("Detail", "detail", choice(DETAILS), "S-N curve of DNV-RP-C203", "D"),
-        ("Environment", "environment", choice(ENVIRONMENTS), "environment of that curve", "air"),
+        ("Environment", "environment", choice(ENVIRONMENTS), "environment of the S-N curve", "air"),
         ("TowerDFF", "design_factor", _FACTOR, "design fatigue factor of tower and members", 3),
-        ("TowerSCF", "concentration", _FACTOR, "stress concentration factor", "of a girth weld"),
-        ("TowerStrength", "tower_strength", _STRENGTH, "design strength", "yield of S355 / 1.1"),
+        (
+            "TowerSCF",
+            "concentration",
+            _FACTOR,
+            "stress concentration factor of the tower",
+            "of a girth weld",
+        ),
+        (
+            "TowerStrength",
+            "tower_strength",
+            _STRENGTH,
+            "design strength of the tower",
+            "yield of S355 / 1.1",
+        ),
         (
             "MemberSCF",
             "member_concentration",
             _FACTOR,
-            "that at the ends of members",
+            "stress concentration factor at the ends of members",
             "2 with a HullFile",
         ),
-        ("MemberStrength", "member_strength", _STRENGTH, "their design strength", "355 / 1.15"),
+        (
+            "MemberStrength",
+            "member_strength",
+            _STRENGTH,
+            "design strength of members",
+            "355 / 1.15",
+        ),
         ("MooringDFF", "mooring_factor", _FACTOR, "design fatigue factor of chain and wire", 5),
         ("RopeDFF", "rope_factor", _FACTOR, "design fatigue factor of fibre ropes", 60),
-        ("ULSFactors", "uls_factors", _FACTORS, "on mean and dynamic tension", "1.3 1.75"),
-        ("ALSFactors", "als_factors", _FACTORS, "the same with a broken line", "1.0 1.1"),
+        (
+            "ULSFactors",
+            "uls_factors",
+            _FACTORS,
+            "load factors on mean and dynamic tension",
+            "1.3 1.75",
+        ),
+        ("ALSFactors", "als_factors", _FACTORS, "load factors with a broken line", "1.0 1.1"),
         ("CapacityFactor", "capacity_factor", _FACTOR, "line strength over the MBL", 0.95),
         ("AnchorFactor", "anchor_factor", _FACTOR, "anchor capacity over design tension", 1.3),
-        ("Anchors", "anchors", choice(ANCHORS), "drag anchors must not be lifted", "unknown"),
+        (
+            "Anchors",
+            "anchors",
+            choice(ANCHORS),
+            "kind of anchors; drag anchors must not be lifted",
+            "unknown",
+        ),
         (
             "Directions",
             "directions",
             choice(DIRECTIONS),
-            "in which load cases along +x are judged",
+            "direction in which load cases along +x are judged",
             "worst at a site, else given",
         ),
     )
@@ -489,7 +533,10 @@ class Study:
     path: Path
     title: str
     deck: Path | None = entry(
-        "Deck", FILE, "OpenFAST primary file (.fst); it gives what the study does not name", None
+        "Deck",
+        FILE,
+        "OpenFAST primary file (.fst), which supplies whatever the study does not give",
+        None,
     )
     hydro: Path | None = entry(
         "HydroFile", STEM, "hydrodynamic coefficients; DEFAULT: those of the deck", None
@@ -510,7 +557,10 @@ class Study:
         None,
     )
     reballast: bool = entry(
-        "Reballast", FLAG, "the ballast of the HullFile makes up for another tower", False
+        "Reballast",
+        FLAG,
+        "adjust the ballast of the HullFile to compensate for a changed tower",
+        False,
     )
     thrust_table: Path | None = entry(
         "ThrustTable", FILE, "rotor performance table for the thrust in turbulence", None
@@ -605,23 +655,30 @@ SETTINGS = defaults_of(
     Settings,
     Value("FreqMin", "frequency_low", _HZ, "lowest frequency; by default from the model"),
     Value("FreqMax", "frequency_high", _HZ, "highest frequency; by default from the model"),
-    Value("NFreq", "frequency_count", _NFREQ, "frequencies before any refinement"),
+    Value("NFreq", "frequency_count", _NFREQ, "number of frequencies before any refinement"),
     Value("FreqFile", "frequencies", _FREQUENCIES, "frequencies in place of the grid"),
-    Value("DragTol", "tolerance", number(above=0), "relative change that ends the iteration"),
+    Value(
+        "DragTol",
+        "tolerance",
+        number(above=0),
+        "relative change that ends the iteration of the drag",
+    ),
     Value("MaxIter", "max_iterations", _COUNTS["max_iterations"], "maximum number of iterations"),
     Value(
         "NRealisations",
         "realisations",
         _COUNTS["realisations"],
-        "wind records of the rotor simulation; by default from SamplingTol",
+        "number of wind records in the rotor simulation; by default from SamplingTol",
     ),
     Value(
         "SamplingTol",
         "sampling_tolerance",
         number(above=0),
-        "relative sampling error of σ of thrust and speed",
+        "allowed relative sampling error of σ of thrust and rotor speed",
     ),
-    Value("StandardErrors", "standard_errors", FLAG, "also the sampling errors of all statistics"),
+    Value(
+        "StandardErrors", "standard_errors", FLAG, "report the sampling errors of all statistics"
+    ),
     Value(
         "WindGrid",
         "wind_grid",
@@ -632,7 +689,12 @@ SETTINGS = defaults_of(
     Value(
         "Duration", "duration", number("s", above=0), "reference period of the expected extremes"
     ),
-    Value("AllLockedRotors", "all_locked_rotors", FLAG, "also for load cases with Safety 0"),
+    Value(
+        "AllLockedRotors",
+        "all_locked_rotors",
+        FLAG,
+        "find the extremes of a parked rotor over all azimuths even if Safety is 0",
+    ),
     Value(
         "NonlinearRecords",
         "nonlinear_records",
@@ -648,23 +710,38 @@ _EXTRAS = defaults_of(
         "AllComponents",
         "all_components",
         FLAG,
-        "also section forces, tip deflections and platform accelerations",
+        "report section forces, tip deflections and platform accelerations",
     ),
-    Value("HydroLoads", "hydro_loads", FLAG, "also the hydrodynamic loads on the hull"),
-    Value("ModalTowerLoads", "modal_tower_loads", FLAG, "also loads of the modal stiffness"),
-    Value("AnchorTensions", "anchor_tensions", FLAG, "also tensions at the anchors"),
+    Value("HydroLoads", "hydro_loads", FLAG, "report the hydrodynamic loads on the hull"),
+    Value(
+        "ModalTowerLoads",
+        "modal_tower_loads",
+        FLAG,
+        "report tower loads from the modal stiffness too",
+    ),
+    Value("AnchorTensions", "anchor_tensions", FLAG, "report the tensions at the anchors"),
     Value("AirGapPoints", "air_gap_points", _POINTS, "points for the relative wave elevation"),
 )
 _HYDRO = tuple(
     Value(name, f"hydro_{option}", kind, text, None)
     for name, option, kind, text in (
-        ("HydroBody", "body", TEXT, "number or name of the body; all: joined rigidly"),
+        (
+            "HydroBody",
+            "body",
+            TEXT,
+            "number or name of the body to read, or all to join all bodies rigidly",
+        ),
         ("HydroRefPoint", "point", _POINTS, "reference point of each chosen body"),
-        ("HydroFrequency", "frequency", choice(FREQUENCIES), "first column of WAMIT or HAMS files"),
+        (
+            "HydroFrequency",
+            "frequency",
+            choice(FREQUENCIES),
+            "quantity in the first column of WAMIT or HAMS files",
+        ),
         ("HydroULEN", "length", LENGTH, "length scale of WAMIT files; DEFAULT: 1"),
         ("HydroVolume", "volume", numbers("m^3"), "displaced volume of each chosen body"),
         ("HydroMass", "mass", numbers("kg"), "mass whose weight the file's stiffness includes"),
-        ("HydroCM", "centre", _POINTS, "centre of that mass"),
+        ("HydroCM", "centre", _POINTS, "centre of HydroMass"),
         ("HydroRepair", "repair", FLAG, "replace unphysical coefficients; DEFAULT: True"),
     )
 )
@@ -680,7 +757,7 @@ _HYDRO_TERMS = (
         "HydroStiffness",
         "hydro_stiffness",
         choice(("buoyancy", "with_platform", "with_floater")),
-        "weight in the stiffness as it is read; DEFAULT: decided from the evidence",
+        "which weight the file's stiffness includes; DEFAULT: detected",
         None,
     ),
     Value(

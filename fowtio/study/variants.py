@@ -21,7 +21,9 @@ class InputChange:
     variant: str = entry("Variant", TEXT, "name of the variant; several rows may have it")
     name: str = entry("Input", TEXT, "a name that fowtio check --parameters lists")
     value: tuple[float, ...] | None = entry("Value", numbers(), "new value, in SI units", None)
-    factor: float | None = entry("Factor", number(), "or a factor on the old value", None)
+    factor: float | None = entry(
+        "Factor", number(), "factor on the old value, in place of Value", None
+    )
     line: int = 0
 
     def __post_init__(self) -> None:

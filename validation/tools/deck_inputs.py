@@ -1,31 +1,18 @@
-"""The reference of deck inputs: their counts in Markdown, and their list as CSV."""
+"""The list of deck inputs as CSV."""
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 
 from fowtio.formats.deck.coverage.rules import (
     MODULES,
-    NO_EFFECT,
     NOT_MODELLED,
     PARTS,
-    STATES,
-    USED,
     Rule,
     RuleTable,
     input_table,
 )
 from validation.tools.data_files import csv_text
-
-
-def inputs_page() -> str:
-    """Return the counts of inputs by kind of file and state."""
-    counts = {table.title: state_counts(table) for table in _tables()}
-    counts["**Total**"] = sum(counts.values(), Counter())
-    lines = [_row("file", *STATES), "|---|--:|--:|--:|"]
-    lines += [_row(title, *(str(n[state]) for state in STATES)) for title, n in counts.items()]
-    return "\n".join(lines) + "\n"
 
 
 def inputs_csv() -> str:
@@ -46,12 +33,6 @@ def _tables() -> list[RuleTable]:
     return [input_table(module) for module in sorted(MODULES, key=lambda name: name != "main")]
 
 
-def state_counts(table: RuleTable) -> Counter[str]:
-    """Count each name once: as used if any row uses it, or else as not modelled if any says so."""
-    states = ({r.state for r in rules} for name, rules in table.by_name.items() if name != "*")
-    return Counter(min(own, key=(USED, NOT_MODELLED, NO_EFFECT).index) for own in states)
-
-
 def _sentences(rule: Rule) -> Iterator[str]:
     if rule.when:
         yield f"Condition: `{rule.when}`."
@@ -67,7 +48,3 @@ def _sentences(rule: Rule) -> Iterator[str]:
         yield f"Warning; a note if `{rule.minor}`."
     elif not rule.text.endswith("refused.") or ". " in rule.text:
         yield "Note." if rule.minor else "Warning."
-
-
-def _row(*cells: str) -> str:
-    return f"| {' | '.join(cells)} |"

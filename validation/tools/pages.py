@@ -1,22 +1,33 @@
-"""Write the reference pages of the input files: `python -m validation.tools.pages`."""
+"""Write the generated parts of the reference: `python -m validation.tools.pages`.
+
+A comment in a page names the block that follows it, up to `<!-- end -->`:
+
+- `<!-- section: TITLE -->`: the entries of one section of the study file;
+- `<!-- reference: module.SCHEMA -->`: all entries of a schema;
+- `<!-- alerts: all -->`: the alert codes.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable
 from importlib import import_module
 from pathlib import Path
 
 from fowtio.atomic import write_file
 from fowtio.design.cost_entries import COST_FILE
 from fowtio.design.optimisation.file import OPTIMISATION_FILE
+from fowtio.study.schemas.kinds import FILE, FILES, Kind
 from fowtio.study.schemas.schema import REQUIRED, Schema, TableSchema, Value
+from fowtio.study.study_file import STUDY_FILE
+from validation.tools.alert_codes import MEANINGS
 from validation.tools.data_files import csv_text
-from validation.tools.deck_inputs import inputs_csv, inputs_page
+from validation.tools.deck_inputs import inputs_csv
 
-PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "study_file.md"
-INPUTS = PAGE.with_name("deck_inputs.md")
-BLOCK = re.compile(r"(<!-- reference: (.+?) -->\n).*?(<!-- end -->)", re.DOTALL)
+REFERENCE = Path(__file__).resolve().parents[2] / "docs" / "reference"
+ENTRIES, ALERTS = REFERENCE / "study_file.md", REFERENCE / "alerts.md"
+BLOCK = re.compile(r"(<!-- (section|reference|alerts): (.+?) -->\n).*?(<!-- end -->)", re.DOTALL)
+_EXPLAINED = {FILE.expected: "file", FILES.expected: "files"}  # once, at the top of the page
 
 
 def schema_of(name: str) -> Schema:
@@ -27,21 +38,76 @@ def schema_of(name: str) -> Schema:
 
 
 def written(page: str) -> str:
-    """Return the page with the reference of every schema that it names."""
-    return BLOCK.sub(lambda m: f"{m[1]}\n{reference_page(schema_of(m[2]))}\n{m[3]}", page)
+    """Return a page with the current text of every generated block."""
+    return BLOCK.sub(lambda m: f"{m[1]}\n{_block(m[2], m[3])}\n\n{m[4]}", page)
 
 
-def with_inputs(page: str) -> str:
-    """Return the page of deck inputs with the current counts after its comment."""
-    return f"{page.partition('-->')[0]}-->\n\n{inputs_page()}"
+def _block(kind: str, name: str) -> str:
+    if kind == "alerts":
+        return _alert_list()
+    if kind == "section":
+        return entry_list(STUDY_FILE.sections[name])
+    return entry_list(schema_of(name).items().values())
+
+
+def _alert_list() -> str:
+    parts = []
+    for subject, meanings in MEANINGS.items():
+        lines = (f"- `{code}`: {meaning}" for code, meaning in meanings.items())
+        parts += [f"## {subject}", "\n".join(lines)]
+    return "\n\n".join(parts)
+
+
+def entry_list(entries: Iterable[Value | TableSchema]) -> str:
+    """Return Markdown with one line for each named value, and for each column of a table."""
+    items = list(entries)
+    parts = ["\n".join(_entry_line(item) for item in items if isinstance(item, Value))]
+    for table in (item for item in items if isinstance(item, TableSchema)):
+        parts += [f"Columns of table `{table.title}`:", "\n".join(map(_entry_line, table.columns))]
+    return "\n\n".join(filter(None, parts))
+
+
+def _entry_line(item: Value) -> str:
+    """Return the name, the unit and allowed values, the meaning and the default."""
+    allowed, default = _allowed(item.kind), _default(item)
+    meaning = item.help.replace("; DEFAULT: ", ". Default: ")
+    if item.default is REQUIRED:
+        allowed += "; required"
+    elif default != "-":
+        meaning += f". Default: {default}"
+    elif "no column" not in meaning:  # otherwise a dash differs from the default
+        meaning = meaning.replace("; -: ", ". Default: ")
+    line = f"- `{item.name}` ({allowed}): {meaning.removesuffix('.')}."
+    return line.replace("; -: ", "; `-`: ").replace("*", r"\*")
+
+
+def _allowed(kind: Kind) -> str:
+    """Return the unit and the allowed values, such as "m, above 0"."""
+    text = _EXPLAINED.get(kind.expected) or _without_article(kind.expected).removeprefix("one of ")
+    if kind.unit:  # it implies a number
+        text = re.sub(r"^number\b( of)? ?", "", text)
+    return ", ".join(filter(None, (kind.unit, text)))
+
+
+def _without_article(text: str) -> str:
+    return text.removeprefix("a ").removeprefix("an ")
+
+
+def _default(item: Value) -> str:
+    """Return the text of a default, "required", or "-" if there is no fixed one."""
+    if item.default is REQUIRED:
+        return "required"
+    if item.default in (None, (), "", {}) or item.default != item.default:
+        return "-"
+    return item.kind.write(item.default)
 
 
 def data_files() -> dict[Path, str]:
-    """Return the text of each CSV file to which the two pages link."""
+    """Return the text of each CSV file to which the reference links."""
     return {
-        INPUTS.with_suffix(".csv"): inputs_csv(),
-        PAGE.with_name("cost_file.csv"): _reference_csv(COST_FILE),
-        PAGE.with_name("optimisation_file.csv"): _reference_csv(OPTIMISATION_FILE),
+        REFERENCE / "deck_inputs.csv": inputs_csv(),
+        REFERENCE / "cost_file.csv": _reference_csv(COST_FILE),
+        REFERENCE / "optimisation_file.csv": _reference_csv(OPTIMISATION_FILE),
     }
 
 
@@ -55,45 +121,14 @@ def _reference_csv(schema: Schema) -> str:
     return csv_text(("table", "name", "value", "default", "meaning"), rows)
 
 
-def reference_page(schema: Schema) -> str:
-    """Reference of an input file as Markdown tables.
-
-    Returns
-    -------
-    str
-        One table of the named values, and one for the columns of every table.
-    """
-    items = schema.items().values()
-    rows = [_reference_row(i) for i in items if isinstance(i, Value)]
-    parts = [_markdown(("name", "value", "default", "meaning"), rows)] if rows else []
-    for table in (i for i in items if isinstance(i, TableSchema)):
-        columns = _markdown(
-            ("column", "value", "default", "meaning"), [_reference_row(c) for c in table.columns]
-        )
-        parts.append(f"Table `{table.title}`:\n\n{columns}")
-    return "\n\n".join(parts) + "\n"
-
-
 def _reference_row(item: Value) -> tuple[str, ...]:
     """Name, kind of value, default and meaning."""
-    kind = item.kind.expected.removeprefix("a ").removeprefix("an ")
     unit = f" ({item.kind.unit})" if item.kind.unit else ""
-    if item.default is REQUIRED:
-        default = "required"
-    elif item.default in (None, (), "") or item.default != item.default:
-        default = "-"
-    else:
-        default = item.kind.write(item.default)
-    return item.name, kind + unit, default, item.help
-
-
-def _markdown(header: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
-    lines = [header, ["---"] * len(header), *rows]
-    return "\n".join(f"| {' | '.join(cell.replace('|', '/') for cell in row)} |" for row in lines)
+    return item.name, _without_article(item.kind.expected) + unit, _default(item), item.help
 
 
 if __name__ == "__main__":
     for path, text in data_files().items():
         write_file(path, text)
-    write_file(INPUTS, with_inputs(INPUTS.read_text(encoding="utf-8")))
-    write_file(PAGE, written(PAGE.read_text(encoding="utf-8")))
+    for path in (ENTRIES, ALERTS):
+        write_file(path, written(path.read_text(encoding="utf-8")))

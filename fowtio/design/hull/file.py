@@ -164,7 +164,7 @@ _SHAPES = {
             "width of rectangular pontoons at the keel, in place of braces below water",
             None,
         ),
-        named("pontoon_height", LENGTH, "their height", None),
+        named("pontoon_height", LENGTH, "height of the rectangular pontoons", None),
     ),
     "spar": (
         named("profile", _PROFILE, "profile from still water down", None),
@@ -189,9 +189,12 @@ _SHAPES = {
         named("pontoon_length", _ZERO, "length of the pontoons from the column", 0.0),
         named("pontoon_diameter", _ZERO, "diameter of the pontoons", 0.0),
         named(
-            "pontoon_depth", LENGTH, "depth of their axes; by default they end at the bottom", None
+            "pontoon_depth",
+            LENGTH,
+            "depth of the pontoons' axes; by default the pontoons end at the bottom",
+            None,
         ),
-        named("pontoons", number(whole=True), "number of pontoons, 4", 4),
+        named("pontoons", number(whole=True), "number of pontoons", 4),
     ),
     "mesh": (
         named("file", FILE, "mesh of the wetted hull: GDF, STL, MSH, ..."),
@@ -231,16 +234,27 @@ _BEM = (
     named(
         "centre_of_mass",
         number("m"),
-        "height of the centre of mass of the floater, for mean drift; by default it is held",
+        "height of the floater's centre of mass, for mean drift; by default the floater is "
+        "held fixed",
         None,
     ),
-    named("gyration", replace(numbers(), unit="m"), "its radii of gyration about x, y and z", None),
+    named(
+        "gyration",
+        replace(numbers(), unit="m"),
+        "radii of gyration of the floater about x, y and z",
+        None,
+    ),
     named("lid", FLAG, "whether a lid removes irregular frequencies", True),
     named("braces", FLAG, "whether the mesh has pontoons and braces", True),
 )
 _PLATFORM = (
     named("wall", LENGTH, "mean thickness of the plates, stiffeners included", 0.05),
-    named("wall_density", DENSITY, "density of the plates; below 4000 concrete", STEEL_DENSITY),
+    named(
+        "wall_density",
+        DENSITY,
+        "density of the plates; a value below 4000 means concrete",
+        STEEL_DENSITY,
+    ),
     named(
         "ballast_density",
         DENSITY,
@@ -256,7 +270,8 @@ _PLATFORM = (
     named(
         "bulkhead_wall",
         number("m", minimum=0),
-        "mean thickness of the bulkheads between them; by default 0.015, or a wall of concrete",
+        "mean thickness of the bulkheads between compartments; by default 0.015, or a wall of"
+        " concrete",
         None,
     ),
     named(
@@ -275,7 +290,7 @@ _PLATFORM = (
     named(
         "inertia",
         replace(numbers(), unit="kg m2"),
-        "roll, pitch and yaw inertia of the platform about it, if known",
+        "roll, pitch and yaw inertia about the platform's centre of mass, if known",
         None,
     ),
     named("drag", number(minimum=0), "drag coefficient; by default that of the kind of hull", None),
@@ -288,15 +303,20 @@ _MOORING = (
         " vertical tendons, which a tlp always has",
         "catenary",
     ),
-    named("fairleads", PLACES, "of a hull of members; lines repeats them around the z axis", None),
-    named("anchors", PLACES, "one for each of the fairleads, if they are given", None),
+    named(
+        "fairleads",
+        PLACES,
+        "fairleads of a hull of members; lines repeats them around the z axis",
+        None,
+    ),
+    named("anchors", PLACES, "one anchor for each of the fairleads, if they are given", None),
     named(
         "lines",
         number(whole=True, minimum=3, maximum=48),
-        "number of lines, 3, or of tendons, 4",
+        "number of lines; by default 3 lines or 4 tendons",
         None,
     ),
-    named("first_line", number("deg"), "direction of the first line, 180: upwind", np.pi),
+    named("first_line", number("deg"), "direction of the first line; 180 is upwind", np.pi),
     named("fairlead_radius", LENGTH, "distance of the fairleads from the z axis", None),
     named("fairlead_depth", _ZERO, "depth of the fairleads", None),
     named(
@@ -307,7 +327,10 @@ _MOORING = (
         None,
     ),
     named(
-        "offset", number("%", above=0), "mean offset under the greatest thrust, of the depth", 0.06
+        "offset",
+        number("%", above=0),
+        "mean offset under the greatest thrust, relative to the depth",
+        0.06,
     ),
     named(
         "anchor_radius",
@@ -321,7 +344,7 @@ _MOORING = (
         "length of a line; with anchor_radius or anchors, in place of offset",
         None,
     ),
-    named("line", choice(LINES), "material of such lines", "chain"),
+    named("line", choice(LINES), "material of lines of a given length", "chain"),
     named(
         "line_diameter",
         LENGTH,
@@ -331,19 +354,32 @@ _MOORING = (
     named(
         "line_mass",
         number("kg/m", above=0),
-        "in air, of lines of a given length; line_diameter is then volume-equivalent",
+        "mass in air of lines of a given length; line_diameter is then volume-equivalent",
         None,
     ),
-    named("line_stiffness", number("N", above=0), "their axial stiffness EA", None),
-    named("chain_diameter", LENGTH, "of the chain in legs with a rope; by default as strong", None),
+    named(
+        "line_stiffness",
+        number("N", above=0),
+        "axial stiffness EA of lines of a given length",
+        None,
+    ),
+    named(
+        "chain_diameter",
+        LENGTH,
+        "diameter of the chain in legs with a rope; by default it is as strong as the rope",
+        None,
+    ),
     named(
         "rope_pretension",
         number("%", above=0, maximum=50),
-        "of a taut rope, of its MBL; by default 15",
+        "pretension of a taut rope, relative to its MBL; by default 15",
         None,
     ),
     named(
-        "pretension", number("%", above=0), "of all tendons, of the displaced water's weight", 0.25
+        "pretension",
+        number("%", above=0),
+        "pretension of all tendons, relative to the displaced water's weight",
+        0.25,
     ),
 )
 _TOWER = (
@@ -351,14 +387,15 @@ _TOWER = (
     named(
         "height",
         numbers("m"),
-        "of its stations above still water, a step twice; by default it is the turbine's tower",
+        "heights of the stations above still water, a step listed twice; by default the "
+        "turbine keeps its tower",
         None,
     ),
     named("diameter", LENGTHS, "outer diameter at these stations", None),
     named("wall", LENGTHS, "wall thickness at these stations", None),
     *defaults_of(
         TowerTube,
-        named("density", DENSITY, "of the material, with flanges, bolts and paint"),
+        named("density", DENSITY, "density of the material, with flanges, bolts and paint"),
         named("modulus", number("Pa", above=0), "Young's modulus"),
     ),
 )

@@ -127,13 +127,13 @@ _MEMBER = (
     named(
         "stations",
         _FRACTIONS,
-        "from 0 at the first joint to 1, a step twice; by default evenly spaced",
+        "positions from 0 at the first joint to 1, a step listed twice; by default evenly spaced",
         None,
     ),
     named("wall", LENGTHS, "mean thickness, stiffeners included; by default of [platform]", None),
     named("wall_density", DENSITY, "density of the walls; by default of [platform]", None),
     named("bulkheads", _FRACTIONS, "positions of inner plates, as thick as the wall", ()),
-    named("rotation", number("deg"), "of the sides, right-handed about the axis", 0.0),
+    named("rotation", number("deg"), "rotation of the sides, right-handed about the axis", 0.0),
     named("drag", number(minimum=0), "drag coefficient; by default 0.6, or 2.2 for sides", None),
     named(
         "axial_drag",
@@ -150,13 +150,34 @@ _MEMBER = (
     _COPIES,
 )
 _TANK = (
-    named("span", _list_of(number().read, "two fractions", count=2), "of the member", (0.0, 1.0)),
-    named("density", DENSITY, "of the ballast; by default ballast_density of [platform]", None),
-    named("mass", number("kg", minimum=0), "of fixed ballast", None),
-    named("fill", number("%", minimum=0, maximum=100), "or its part of the capacity", None),
-    named("compartment_size", LENGTH, "of its compartments; by default that of [platform]", None),
+    named(
+        "span",
+        _list_of(number().read, "two fractions", count=2),
+        "part of the member that the tank occupies",
+        (0.0, 1.0),
+    ),
+    named(
+        "density", DENSITY, "density of the ballast; by default ballast_density of [platform]", None
+    ),
+    named("mass", number("kg", minimum=0), "mass of fixed ballast", None),
+    named(
+        "fill",
+        number("%", minimum=0, maximum=100),
+        "fixed ballast as a part of the capacity, in place of mass",
+        None,
+    ),
+    named(
+        "compartment_size",
+        LENGTH,
+        "size of the tank's compartments; by default as in [platform]",
+        None,
+    ),
 )
-_MASS = (named("joint", PLACE, "its centre"), named("mass", number("kg", above=0), "mass"), _COPIES)
+_MASS = (
+    named("joint", PLACE, "centre of the mass"),
+    named("mass", number("kg", above=0), "mass"),
+    _COPIES,
+)
 PARTS = {
     name: Schema(what=name, sections={name: values})
     for name, values in (("member", _MEMBER), ("tank", _TANK), ("mass", _MASS))

@@ -27,8 +27,8 @@ from fowtio_model.turbine.linearisation.state_space import Linearisation
 from fowtio_model.turbine.linearisation.turbine import SecondOrder, in_model_axes, second_order
 
 _MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
-_MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square
-_NEGATIVE_DAMPING = -1e-3  # finite differences give an undamped mode up to 1e-4
+MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square
+NEGATIVE_DAMPING = -1e-3  # finite differences give an undamped mode up to 1e-4
 _MAX_AZIMUTH_STIFFNESS = 0.003  # 1/s², the square of a surge frequency
 _DIVERGENCE = 0.01  # 1/s; a slower divergence may be an error of the finite differences
 
@@ -338,7 +338,7 @@ def _averaging_warnings(point: AveragedPoint, record: Linearisation) -> Iterator
             " frame, and so are not transformed.",
             "Check the modes against a linearisation with CompElast 1.",
         )
-    elif (point.variation > _MAX_VARIATION).any():
+    elif (point.variation > MAX_VARIATION).any():
         k = point.variation.argmax()
         yield _warning(
             point,
@@ -363,7 +363,7 @@ def _instability_warnings(point: AveragedPoint) -> Iterator[Alert]:
     instabilities = [
         f"{dof_label(name)} has a damping ratio of {100 * ratio:.2f} %"
         for name, ratio in zip(modes.names, modes.damping_ratio, strict=True)
-        if ratio < _NEGATIVE_DAMPING
+        if ratio < NEGATIVE_DAMPING
     ]
     instabilities += [
         f"a real eigenvalue is {value:+.3g} 1/s" for value in real if value > _DIVERGENCE

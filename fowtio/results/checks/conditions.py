@@ -31,6 +31,14 @@ from fowtio_model.loads.statistics import CONSTANT_AMPLITUDE
 from fowtio_model.turbine.aero.performance import RotorTable
 from fowtio_model.turbine.control.schedule import RotorSchedule
 
+WATER_DENSITIES = (990, 1050)  # kg/m³
+LOOSE_TOLERANCE = 0.05  # of the iteration of the drag
+UNEQUAL_TOWER = 0.05  # relative difference of the stiffness across the wind
+HIGHEST_SEA = 20.0  # m of significant height at full scale
+HEADING_RTOL = 0.05  # of a wave force
+CUT_OUT = 27.0  # m/s
+TIP_SPEEDS = (40, 130)  # m/s at full scale
+
 
 @check("input", "constants", "Check WtrDens, AirDens and Gravity. OpenFAST's files use SI units.")
 def _constants(model: Model) -> Iterator[Finding]:
@@ -38,7 +46,7 @@ def _constants(model: Model) -> Iterator[Finding]:
 
     Fresh water has 1000 kg/m³, the Dead Sea 1240; gravity at sea is 9.78 to 9.83 m/s².
     """
-    if not 990 <= model.density <= 1050:
+    if not WATER_DENSITIES[0] <= model.density <= WATER_DENSITIES[1]:
         severity = WARNING if 500 <= model.density <= 2000 else ERROR  # another unit
         yield Finding(
             "water_density",
@@ -66,7 +74,7 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
 
     Expected extremes need many waves; sea states are stationary for hours.
     """
-    if settings.tolerance > 0.05:
+    if settings.tolerance > LOOSE_TOLERANCE:
         yield Finding(
             "drag_tolerance",
             f"The resonant motions can be wrong by {100 * settings.tolerance:.0f} %, because the"
@@ -140,7 +148,7 @@ def _options(model: Model) -> Iterator[Finding]:
         )
 
 
-_SMALL_YAW_ERROR = np.radians(10.001)  # the scorecard compares these with OpenFAST
+SMALL_YAW_ERROR = np.radians(10.001)  # the scorecard compares these with OpenFAST
 
 
 @check("case", "inflow", "Verify blade and tower loads with fowtio openfast.")
@@ -161,7 +169,7 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
             " Shear or PLexp). A rotor table has a uniform wind, and linearisations keep the"
             " shear with which they were made.",
         )
-    if abs(case.yaw_error) > _SMALL_YAW_ERROR:
+    if abs(case.yaw_error) > SMALL_YAW_ERROR:
         yield Finding(
             "yaw_error_of_matrices",
             "The side-side and yaw loads can be wrong, because the yaw error of"
@@ -225,7 +233,7 @@ def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
     first_paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
     # The relative difference is 1 if one direction is rigid. It counts with sin² of the heading.
     difference = np.ptp(stiffness) / stiffness.max() if first_paired else 1.0
-    if modes and difference * np.sin(case.operation.wind_heading) ** 2 > 0.05:
+    if modes and difference * np.sin(case.operation.wind_heading) ** 2 > UNEQUAL_TOWER:
         yield Finding(
             "unequal_directions",
             "The tower's response to oblique wind differs from OpenFAST's, because the tower is"
@@ -292,7 +300,7 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
                     f"Load case {case.name!r} has no wave loads, because its wave height is zero.",
                 )
             continue
-        if height > 20 * scale:
+        if height > HIGHEST_SEA * scale:
             severity = ERROR if height > 40 * scale else WARNING
             yield Finding(
                 "too_high",
@@ -368,7 +376,7 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
         gap = np.degrees(to_nearest.sum())
         weight = np.minimum(1.0, hydro.omega[spectrum.argmax()] / hydro.omega) ** 4
         error = excitation_error(hydro, sea.heading, spectrum * weight * np.gradient(hydro.omega))
-        if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
+        if gap > 44.9 or (error.max() > HEADING_RTOL and sea.spreading is None):
             yield Finding(
                 "interpolated",
                 f"The wave force in {PLATFORM_DOFS[error.argmax()]} can be wrong by"
@@ -423,7 +431,7 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     # A small load is compared with 30 % of the largest of the three forces, or of the moments.
     floor = 0.3 * force_std.reshape(2, 3).max(axis=1).repeat(3) + 1e-300
     difference = np.abs(openfast_std - force_std) / np.maximum(force_std, floor)
-    if difference.max() > 0.05:
+    if difference.max() > HEADING_RTOL:
         yield Finding(
             "linear_in_openfast",
             f"OpenFAST's wave force in {PLATFORM_DOFS[difference.argmax()]} will differ from"
@@ -442,7 +450,7 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
 
     The extreme turbulence model of IEC 61400-1 has up to 4 m/s at any wind below the rated one.
     """
-    if case.wind_speed > 27 and case.parked is None:
+    if case.wind_speed > CUT_OUT and case.parked is None:
         yield Finding(
             "above_cut_out",
             f"The loads of {case.name!r} may be unrealistic, because the turbine operates at"
@@ -501,7 +509,7 @@ def _operation(model: Model) -> Iterator[Finding]:
             " swept area. Turbines have 200 to 600 W/m².",
         )
     tip_speed = rating.rated_speed * radius
-    if np.isfinite(tip_speed) and not 40 < tip_speed / velocity_scale < 130:
+    if np.isfinite(tip_speed) and not TIP_SPEEDS[0] < tip_speed / velocity_scale < TIP_SPEEDS[1]:
         yield Finding(
             "tip_speed",
             f"Thrust and torque may be wrong, because the rated tip speed is {tip_speed:.3g} m/s."

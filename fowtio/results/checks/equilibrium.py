@@ -33,6 +33,14 @@ STALL_REMEDY = (
 _LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
 _GROSS_IMBALANCE = 0.25  # beyond any active ballast; that of NAUTILUS moves 5 %
 _GROSS_WITH_TENDONS = 0.15  # half of a usual pretension
+IMBALANCE = 0.01
+TENDON_IMBALANCE = 0.03
+
+SMALL_ANGLE = 10.0  # degrees
+SMALL_HEAVE = 0.1  # of the draft
+SMALL_OFFSET = 0.2  # of the water depth
+PUBLISHED_RTOL = 0.1
+NEGATIVE_DAMPING, HIGH_DAMPING = -0.001, 0.6  # ratios
 
 
 @check(
@@ -56,8 +64,8 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     fraction = net_force / (hydro.density * hydro.gravity * hydro.volume)
     hydrostatic_heave = np.asarray(hydro.hydrostatic_stiffness)[2, 2]
     has_tendons = heave_stiffness > 2 * hydrostatic_heave
-    allowance = 3 if has_tendons else 1  # tendons take up an imbalance with little motion
-    if abs(fraction) <= 0.01 * allowance:
+    # Tendons take up an imbalance with little motion.
+    if abs(fraction) <= (TENDON_IMBALANCE if has_tendons else IMBALANCE):
         return
 
     moves = "rises" if fraction > 0 else "sinks"
@@ -109,7 +117,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
     where = point.conditions
     tilt = np.degrees(np.hypot(offset.get("roll", 0.0), offset.get("pitch", 0.0)))
-    if tilt > 10:
+    if tilt > SMALL_ANGLE:
         severity = ERROR if tilt > 30 else WARNING
         yield Finding(
             "tilt",
@@ -125,7 +133,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     heave = offset.get("heave", 0.0)
     if restoring[2] > 0:
         heave += restoring[3:5] @ [offset.get("roll", 0.0), offset.get("pitch", 0.0)] / restoring[2]
-    if keel > 0 and abs(heave) > 0.1 * keel:
+    if keel > 0 and abs(heave) > SMALL_HEAVE * keel:
         severity = ERROR if abs(heave) > 0.5 * keel else WARNING
         yield Finding(
             "heave",
@@ -136,7 +144,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
     drift = np.hypot(offset.get("surge", 0.0), offset.get("sway", 0.0))
-    if drift > 0.2 * depth:
+    if drift > SMALL_OFFSET * depth:
         severity = ERROR if drift > depth else WARNING
         yield Finding(
             "drift",
@@ -145,7 +153,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             severity=severity,
             size=drift,
         )
-    if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > 10:
+    if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > SMALL_ANGLE:
         yield Finding(
             "yaw",
             f"The motions and loads {where} are uncertain, because the mean yaw (PtfmYaw) is"
@@ -155,7 +163,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-_PERIODS: dict[str, tuple[float, float]] = {
+PERIODS: dict[str, tuple[float, float]] = {
     "surge": (20, 600),
     "sway": (20, 600),
     "heave": (1, 60),
@@ -175,15 +183,15 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report natural periods outside the usual ranges, which are Froude-scaled for a basin."""
     where = point.conditions
     for name, omega in zip(point.modes.names, point.modes.frequency, strict=True):
-        low, high = _PERIODS.get(name, (0, np.inf))
+        low, high = PERIODS.get(name, (0, np.inf))
         low, high = model.time_scale * np.array([low, high])
-        if name in _PERIODS and not omega > 0:
+        if name in PERIODS and not omega > 0:
             yield Finding(
                 f"no_stiffness_in_{name}",
                 f"The response in {dof_label(name).lower()} is not valid {where}, because no"
                 " stiffness restores this motion.",
             )
-        elif name in _PERIODS and not low < 2 * np.pi / omega < high:
+        elif name in PERIODS and not low < 2 * np.pi / omega < high:
             yield Finding(
                 name,
                 f"The response in {dof_label(name).lower()} may be wrong, because its natural"
@@ -217,11 +225,11 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             continue
         k = modes.names.index(name)
         ours = 2 * np.pi / modes.frequency[k]
-        if not np.isfinite(ours) or abs(ours / period - 1) <= 0.1:
+        if not np.isfinite(ours) or abs(ours / period - 1) <= PUBLISHED_RTOL:
             continue
         # The publication may be a linearisation without radiation memory, so the period with the
         # added mass at infinite frequency is accepted too.
-        if abs(2 * np.pi / modes.frequency_infinite[k] / period - 1) > 0.1:
+        if abs(2 * np.pi / modes.frequency_infinite[k] / period - 1) > PUBLISHED_RTOL:
             yield Finding(
                 name,
                 f"The model may not be the published floater: its natural period in {name} is"
@@ -247,7 +255,7 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     where = point.conditions
     modes = point.modes
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
-        if ratio < -0.001 and not is_rotor_mode(name):
+        if ratio < NEGATIVE_DAMPING and not is_rotor_mode(name):
             severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.01 else INFO
             if small_limit_cycle(point, name) is not None:
                 severity = INFO
@@ -269,7 +277,11 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
                 size=-ratio,
                 remedy=STALL_REMEDY if stall_drives(point, name) else None,
             )
-        elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
+        elif (
+            ratio > HIGH_DAMPING
+            and name in PLATFORM_DOFS
+            and (name != "yaw" or point.wind_speed == 0)
+        ):
             # a large rotor in wind damps the yaw of a slender hull as much
             yield Finding(
                 f"high_in_{name}",

@@ -20,7 +20,7 @@ from fowtio_model.loads.tower_forces import tower_forces
 from fowtio_model.system.assemble import natural_modes
 from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
-_TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 %
+TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 %
 _MODAL_RTOL = 0.1  # of the forces on the tower modes
 _AT_REST = 1e-6  # m or rad; smaller standard deviations are rounding errors
 
@@ -122,7 +122,7 @@ def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             # The tangent is a stiffness K, so the linear force is F(mean) - K step.
             error = np.abs(exact - at_mean + step @ tangent.T)[:, k].max()
             restoring = 2 * std[k] * abs(mean.stiffness[k, k])
-            if error > _TANGENT_RTOL * restoring:
+            if error > TANGENT_RTOL * restoring:
                 yield Finding(
                     f"{force.name}_in_{dofs[k]}",
                     f"The response in {dofs[k]} is uncertain in {item.case.name!r}, because the"

@@ -26,9 +26,11 @@ from fowtio_model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
-_SENSITIVE = 0.15  # change of σ
+SENSITIVE = 0.15  # change of σ
 _HIGHEST = 1000.0  # Hz, above the modes of any basin model
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
+MISSED_ENERGY = 0.05  # of a sea
+SAMPLING_ERROR = ALERT_TOLERANCE / 2  # of a standard deviation
 
 
 def _frequency_range(settings: Settings) -> tuple[float, float]:
@@ -258,7 +260,7 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         sensitivities.append((std_changes[k], names[k], natural, ratios[k]))
 
     change, name, natural, ratio = max(sensitivities, default=(0.0, "", 0.0, 0.0))
-    if change > _SENSITIVE:
+    if change > SENSITIVE:
         yield Finding(
             "resonance",
             f"The standard deviation of the {channel_phrase(name)} in {item.case.name!r} is"
@@ -278,7 +280,7 @@ def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
     The σ of an almost constant channel, such as the power above rated wind, is negligible.
     """
-    if item.rotor is not None and (error := item.rotor.std_error.max()) > ALERT_TOLERANCE / 2:
+    if item.rotor is not None and (error := item.rotor.std_error.max()) > SAMPLING_ERROR:
         channel = ROTOR_CHANNELS[item.rotor.std_error.argmax()]
         k = item.statistics.index(channel)
         varies = item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k])
@@ -310,7 +312,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
     omega = model.hydro.omega
     grid_low, grid_high = 2 * np.pi * np.array(_frequency_range(settings))
     ranges = (  # name, limits [rad/s], and the fraction of the energy that may lie outside
-        ("frequency grid", grid_low, grid_high, 0.05),
+        ("frequency grid", grid_low, grid_high, MISSED_ENERGY),
         ("hydrodynamic data", min(omega[0], 0.2 / model.time_scale), omega[-1], 0.9),
     )
     for sea in case.seas:
@@ -336,7 +338,7 @@ def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     for sea in case.seas:
         exact = _variance(model, sea, grid[0], grid[-1])
         fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
-        if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
+        if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > MISSED_ENERGY:
             yield Finding(
                 "coarse_grid",
                 f"The response to the waves of {case.name!r} is inaccurate, because the frequency"

@@ -37,6 +37,12 @@ _UNUSABLE_DEPTH = 0.25  # relative error of the wave numbers
 _RECOMPUTE = "Compute the coefficients for the depth of the model."
 SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
 FASTEST_WAVE = 3.0  # rad/s at full scale; above it, a sea has less than 0.5 % of its variance
+SMALL_DRAG, MEMBER_DRAG, PLATE_DRAG = 0.1, 5.0, 20.0  # limits of plausible drag coefficients
+NEGATIVE_MASS, NEGATIVE_RADIATION = 0.05, 0.03  # of the largest added mass or damping
+ASYMMETRY = 0.05  # of added mass and radiation damping
+HASKIND_RATIOS = (0.8, 1.25)
+UNEXPLAINED_MASS = 0.5  # of the variation of the added mass
+SAME_HULL = 0.1  # relative difference of volume or water-plane area
 
 
 @check("input", "draft_and_depth", "Check the water depth and the members.", severity=ERROR)
@@ -57,8 +63,8 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """
     members = hydrodyn.members
     for part, values, maximum, usual in (
-        ("member", np.ravel([m.drag for m in members.segments]), 5.0, "0.4 to 2"),
-        ("plate", np.ravel([j.drag for j in members.joints]), 20.0, "up to 10"),
+        ("member", np.ravel([m.drag for m in members.segments]), MEMBER_DRAG, "0.4 to 2"),
+        ("plate", np.ravel([j.drag for j in members.joints]), PLATE_DRAG, "up to 10"),
     ):
         cause = f"because the drag coefficient of a {part} is"
         if values.size and values.min() < 0:
@@ -73,7 +79,7 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
                 f"The damping of the motions may be too high, {cause} {values.max():g}. Usual"
                 f" values are {usual}.",
             )
-        if np.any((values > 0) & (values < 0.1)):
+        if np.any((values > 0) & (values < SMALL_DRAG)):
             yield Finding(
                 f"small_of_{part}",
                 f"The damping of the motions may be too low, {cause} {values[values > 0].min():g}."
@@ -206,7 +212,7 @@ def _added_mass(model: Model) -> Iterator[Finding]:
     """
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
-    if (minimum := minimum_eigenvalue(_in_waves(model).added_mass)) < -0.05:
+    if (minimum := minimum_eigenvalue(_in_waves(model).added_mass)) < -NEGATIVE_MASS:
         yield Finding(
             "negative",
             "The response at some frequencies may be wrong, because the added mass is negative"
@@ -214,7 +220,7 @@ def _added_mass(model: Model) -> Iterator[Finding]:
             " irregular frequencies and moonpools.",
             effect=-minimum,
         )
-    if (difference := asymmetry(hydro.added_mass)) > 0.05:
+    if (difference := asymmetry(hydro.added_mass)) > ASYMMETRY:
         yield Finding(
             "asymmetric",
             "The coupling of the motions may be wrong, because the added mass is not symmetric:"
@@ -248,7 +254,7 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
                 " have no radiation damping.",
             )
         return
-    if (minimum := minimum_eigenvalue(damping)) < -0.03:
+    if (minimum := minimum_eigenvalue(damping)) < -NEGATIVE_RADIATION:
         yield Finding(
             "negative",
             "Resonances can be too large or unstable, because the radiation damping is negative"
@@ -256,7 +262,7 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
             severity=ERROR if minimum < -0.3 else None,
             effect=-minimum,
         )
-    if (difference := asymmetry(damping)) > 0.05:
+    if (difference := asymmetry(damping)) > ASYMMETRY:
         yield Finding(
             "asymmetric",
             "The coupling of the motions may be wrong, because the radiation damping is not"
@@ -277,7 +283,8 @@ def _haskind(model: Model) -> Iterator[Finding]:
     if ratio is None or not np.any(hydro.excitation):
         return
     surge_to_pitch = range(5)
-    bad_dofs = [k for k in surge_to_pitch if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
+    low, high = HASKIND_RATIOS
+    bad_dofs = [k for k in surge_to_pitch if np.isfinite(ratio[k]) and not low < ratio[k] < high]
     if bad_dofs:
         worst = max(bad_dofs, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
         yield Finding(
@@ -307,7 +314,9 @@ def _causality(model: Model) -> Iterator[Finding]:
 
     surge_to_pitch = range(5)
     bad_dofs = [
-        k for k in surge_to_pitch if np.isfinite(consistency.misfit[k, k]) and fraction[k] > 0.5
+        k
+        for k in surge_to_pitch
+        if np.isfinite(consistency.misfit[k, k]) and fraction[k] > UNEXPLAINED_MASS
     ]
     if bad_dofs:
         worst = max(bad_dofs, key=lambda k: fraction[k])
@@ -339,7 +348,7 @@ def _another_hull(model: Model) -> Iterator[Finding]:
         ("water-plane area", stiffness[2, 2], waterplane_area(hydro), "m²"),
     ):
         # Braces in or out, and panels, make 1 % in the reference decks.
-        if hydro.radiation_damping.any() and abs(of_members - of_file) > 0.1 * of_file:
+        if hydro.radiation_damping.any() and abs(of_members - of_file) > SAME_HULL * of_file:
             yield Finding(
                 name.split()[-1],
                 f"The coefficients may belong to another hull: their {name} is {of_file:.5g}"

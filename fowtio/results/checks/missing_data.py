@@ -29,7 +29,8 @@ from fowtio_model.loads.resultants import COMPONENTS, OFFSET
 _EXTEND = "Compute the coefficients for these frequencies too."
 _EXTEND_QTF = "Extend the file, and check that its first columns are periods in seconds."
 _WAVES = np.geomspace(0.03, 15.0, 200)  # of the frequency scale; 0.02 to 10 rad/s for OC4
-_NOTICEABLE = 0.1  # share of the pairs of waves; σ changes by about half of it
+NOTICEABLE = 0.1  # share of the pairs of waves; σ changes by about half of it
+SAME_HEADING = 1.0  # degrees
 
 
 @check("point", "data_range", _EXTEND)
@@ -140,7 +141,7 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
             continue
         # The force is taken to change by at most its own size over a quarter of a turn.
         to_nearest = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
-        if to_nearest > np.radians(1):
+        if to_nearest > np.radians(SAME_HEADING):
             yield Finding(
                 "rotated",
                 f"The wave drift in {case.name!r} is approximate, because there are no"
@@ -268,7 +269,7 @@ def _missing_pairs(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         if name in PLATFORM_DOFS and omega < min(drift.band[1], 0.7 * peak):  # below the waves
             steps = round(omega / drift.step)
             pairs = np.diagonal(np.outer(variances, variances), steps)
-            if pairs @ np.diagonal(filled, steps) > _NOTICEABLE * pairs.sum():
+            if pairs @ np.diagonal(filled, steps) > NOTICEABLE * pairs.sum():
                 affected.append(name)
     if affected:
         is_vertical = not {"heave", "roll", "pitch"}.isdisjoint(affected)

@@ -26,6 +26,10 @@ from fowtio_model.mooring.system import (
 
 _FIBRE_DENSITY = 2000.0  # kg/m³; polyester has 1380
 _DESCENDING = 0.05  # of a line; on a seabed, so much of it changes the tension by about 1 %
+SAME_DEPTH = 0.01  # of the water depth
+NET_PULL = 0.03  # of the sum of the horizontal tensions
+STEEL_STRAIN, FIBRE_STRAIN = 0.02, 0.1
+OMITTED_TENSION = 0.05  # of the mean tension
 
 
 def _listed(names: Sequence[object], chosen: Iterable[int]) -> str:
@@ -71,7 +75,7 @@ def _is_of_springs(mooring: MooringSystem) -> bool:
 def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report anchors that lie more than 1 m at full scale and 1 % of the depth above the seabed."""
     height = mooring.position[:, 2] + mooring.depth_at(mooring.position)
-    limit = max(model.froude_scale, 0.01 * mooring.depth)
+    limit = max(model.froude_scale, SAME_DEPTH * mooring.depth)
     raised = [k for k in mooring.points["fixed"] if height[k] > limit]
     if raised and _is_of_springs(mooring):
         yield Finding(
@@ -100,7 +104,7 @@ def _depth(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     A mooring file can have a depth of its own; 1 % is a sloping seabed or the tide.
     """
     depth = mooring.depth
-    if abs(depth - model.depth) > 0.01 * model.depth:
+    if abs(depth - model.depth) > SAME_DEPTH * model.depth:
         yield Finding(
             "other_depth",
             f"Tensions or wave forces are wrong, because the moorings are in {depth:g} m of water,"
@@ -174,7 +178,7 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     # so at least 1 % of the whole tensions is taken.
     total = max(float(state.fairlead_horizontal.sum()), 0.01 * float(state.fairlead_tension.sum()))
     pull = float(np.hypot(*state.force[:2]))  # the resultant of surge and sway
-    if pull > 0.03 * total:
+    if pull > NET_PULL * total:
         yield Finding(
             "net_force",
             "The floater has an offset even in calm conditions, because the moorings pull it"
@@ -249,7 +253,7 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     """
     strain, beyond_table = _fairlead_strain(mooring, state)
     fibre = mooring.mass_per_length < _FIBRE_DENSITY * np.pi / 4 * mooring.diameter**2
-    stretched = strain > np.where(fibre, 0.1, 0.02)
+    stretched = strain > np.where(fibre, FIBRE_STRAIN, STEEL_STRAIN)
     if stretched.any() and _is_of_springs(mooring):
         stretched[:] = False
 
@@ -395,7 +399,7 @@ def _light_lines(mooring: MooringSystem, state: MooringState, where: str) -> Ite
     if mooring.flow is None:
         return
     omitted = omitted_tension(mooring, solve_spans(mooring, state.point_position))
-    lines = np.flatnonzero((omitted > 0.05) & ~power_cables(mooring))
+    lines = np.flatnonzero((omitted > OMITTED_TENSION) & ~power_cables(mooring))
     if len(lines):
         names = _listed(mooring.line_names, lines)
         yield Finding(
@@ -426,7 +430,7 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
     # The grounded part should lie on the seabed, and the suspended part should not lie below it.
     is_grounded = (fraction > first) & (fraction < last)
     error = np.where(is_grounded, np.abs(height), -height).max(axis=1)
-    for k in np.flatnonzero(error > 0.01 * mooring.depth):
+    for k in np.flatnonzero(error > SAME_DEPTH * mooring.depth):
         yield Finding(
             "uneven",
             f"The tension of line {mooring.line_names[k]} is uncertain {where}, because the model"

@@ -38,7 +38,7 @@ DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
-_SLACK_PROBABILITY = 0.05
+SLACK_PROBABILITY = 0.05
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
@@ -174,7 +174,7 @@ def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-_SHUTDOWN = 1.2
+SHUTDOWN = 1.2
 """Of the rated speed, as ROSCO's toolbox sets SD_MaxGenSpd (DISCON_dict in utilities.py)."""
 
 
@@ -188,7 +188,7 @@ def stated_shutdown_speed(model: Model) -> float | None:
 
 def shutdown_speed(model: Model, rated: float) -> float:
     """Return the rotor speed [rad/s] at which a turbine with a rated speed [rad/s] shuts down."""
-    return stated_shutdown_speed(model) or _SHUTDOWN * rated
+    return stated_shutdown_speed(model) or SHUTDOWN * rated
 
 
 @check("loads", "overspeed", "Check the gains and the floating feedback of the controller.")
@@ -206,7 +206,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         rpm = 30 / np.pi
         origin = "according to the controller's file"
         if not stated_shutdown_speed(model):
-            origin = f"which is taken as {_SHUTDOWN:g} times the rated speed"
+            origin = f"which is taken as {SHUTDOWN:g} times the rated speed"
         yield Finding(
             "shutdown",
             f"The turbine would probably shut down in {item.case.name!r}, and the loads of a"
@@ -309,7 +309,7 @@ def slack_lines(s: Statistics, mooring: MooringSystem, case_name: str) -> Iterat
 def slack_ratios(s: Statistics, mooring: MooringSystem | None) -> np.ndarray:
     """Return the amplitude of each tension (lines,) with a probability of 5 %, over its mean."""
     amplitude, rate = _slack_amplitudes(s, mooring)
-    crossings = rate * s.duration / -np.log(1 - _SLACK_PROBABILITY)
+    crossings = rate * s.duration / -np.log(1 - SLACK_PROBABILITY)
     return np.sqrt(2 * np.log(np.fmax(crossings, 1.0))) / np.fmax(amplitude, 1e-3)
 
 

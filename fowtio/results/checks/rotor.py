@@ -24,7 +24,7 @@ from fowtio_model.turbine.control.fixed_speed import FixedSpeed
 from fowtio_model.turbine.structure.resonance import REQUIRED_MARGIN
 
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
-_STALLED = 0.05  # of the time; this limit was chosen from the scorecard
+STALLED = 0.05  # of the time; this limit was chosen from the scorecard
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
 _HIGH_WIND = 20.0  # m/s; the drag of the tower is then about a tenth of the thrust or more
 _SHAKEN = ("RootMxb1", "YawBrMxp", "YawBrMyp", "YawBrMzp", "NcIMUTAxs", "NcIMUTAys")
@@ -287,7 +287,7 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     The vibration grows during such a gust, but the model has the mean damping at all times.
     """
     share = point.system.linear_turbine.stalled_share
-    if share > _STALLED and not _unstable_rotor(point):
+    if share > STALLED and not _unstable_rotor(point):
         yield Finding(
             "gusts",
             "The edgewise blade moment (RootMxb1), the moments at the yaw bearing and the"

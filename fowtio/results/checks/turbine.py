@@ -13,6 +13,11 @@ from fowtio.results.checks.registry import Finding, check
 from fowtio_model.turbine.structure.blade import BLADE_MODES
 from fowtio_model.turbine.structure.turbine import Rotor, TurbineStructure
 
+TOP_MASSES = (10, 60)  # kg per m² of swept area
+ROTOR_ANGLE = 15.0  # degrees of tilt or cone
+BLADE_MODE_RTOL = 0.1
+TOWER_DAMPING = (5e-4, 0.1)  # ratios; measured on towers: 0.2 to 3 %
+
 
 @check("input", "inertia", "Check PtfmRIner, PtfmPIner and PtfmYIner.")
 def _gyration(model: Model) -> Iterator[Finding]:
@@ -78,7 +83,8 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
     rotor = structure.rotor
     mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
     area = np.pi / 4 * rotor.diameter**2
-    if not model.equivalent_structure and not 10 < mass / area / model.froude_scale < 60:
+    low, high = TOP_MASSES
+    if not model.equivalent_structure and not low < mass / area / model.froude_scale < high:
         yield Finding(
             "top_mass",
             "The tower's frequencies and loads may be wrong, because nacelle and rotor weigh"
@@ -109,7 +115,7 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
             " different signs. For an upwind rotor, both must be negative.",
         )
     for name, angle in (("tilt", rotor.tilt), ("cone", rotor.cone)):
-        if abs(np.degrees(angle)) > 15:
+        if abs(np.degrees(angle)) > ROTOR_ANGLE:
             text = (
                 f"{consequence} the rotor's {name} angle of {np.degrees(angle):.3g}° is unusually"
                 " large."
@@ -179,7 +185,7 @@ def _blade_modes(model: Model) -> Iterator[Finding]:
     names = ("BldFl1Sh", "BldFl2Sh", "BldEdgSh")
     for mode, name, omega, exact in zip(BLADE_MODES, names, assumed, true, strict=True):
         is_free = model.dofs == ALL_DOFS or any(dof.startswith(mode) for dof in model.dofs)
-        if is_free and (error := abs(omega / exact - 1)) > 0.1:
+        if is_free and (error := abs(omega / exact - 1)) > BLADE_MODE_RTOL:
             yield Finding(
                 mode,
                 f"The blade's response may be wrong, because the polynomial {name} is not one of"
@@ -219,7 +225,7 @@ def _tower(model: Model) -> Iterator[Finding]:
             " stiff fore-aft as side-side.",
         )
     for value in np.unique(tower.damping_ratio):
-        if not 5e-4 <= value <= 0.1:  # measured on towers: 0.2 to 3 %
+        if not TOWER_DAMPING[0] <= value <= TOWER_DAMPING[1]:
             yield Finding(
                 "damping",
                 "The tower's fatigue loads may be wrong, because its structural damping is"

@@ -173,13 +173,9 @@ class Calibration:
     @property
     def alerts(self) -> list[Alert]:
         """Warnings about coefficients that the data cannot separate or may bias."""
-        return [
-            Alert(severity=WARNING, code=code, message=text, remedy=remedy)
-            for code, text, remedy in self._doubts()
-        ]
+        return list(self._doubts())
 
-    def _doubts(self) -> Iterator[tuple[str, str, str]]:
-        """Yield code, message and remedy of each of the `alerts`."""
+    def _doubts(self) -> Iterator[Alert]:
         names = [c.name for c in self.coefficients]
         correlation = self.estimate.correlation
         # A strong correlation is not reported if both coefficients are identified nevertheless.
@@ -194,13 +190,13 @@ class Calibration:
                 f" {', '.join(pairs)}."
             )
             remedy = "Add a case with another amplitude, or fit only one coefficient of a pair."
-            yield "identifiability", text, remedy
+            yield Alert(severity=WARNING, code="identifiability", message=text, remedy=remedy)
 
         zero = ", ".join(c.name for c in self.coefficients if c.value == 0)
         if zero and self.estimate.probability < SIGNIFICANCE:
             text = f"The fit is poor with {zero} at zero; negative damping is not allowed."
             remedy = "Fit the drag of the members, or look for a missing excitation."
-            yield "zero_damping", text, remedy
+            yield Alert(severity=WARNING, code="zero_damping", message=text, remedy=remedy)
 
         fitted = {r.case for k, r in enumerate(self.study.references) if k in self.fitted_channels}
         windy = [c.name for c in self.study.cases if c.name in fitted and c.turbulence]
@@ -210,7 +206,7 @@ class Calibration:
                 f" the wind loads in {', '.join(windy)} enter the fit."
             )
             remedy = "Prefer tests without wind."
-            yield "calibration_in_wind", text, remedy
+            yield Alert(severity=WARNING, code="calibration_in_wind", message=text, remedy=remedy)
 
     def study_text(self, folder: Path) -> str:
         """Return the text of the calibrated study file, with paths that are valid from `folder`.

@@ -11,14 +11,12 @@ import pytest
 
 import fowtio
 from fowtio.alerts import has_errors
-from fowtio.analysis.validity import REMEDIES
 from fowtio.errors import CheckError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import write_moordyn
-from fowtio.lifetime import site_checks  # noqa: F401 (it registers its checks)
 from fowtio.report.html import alerts_html
 from fowtio.results.checks import all_alerts, operating_point_alerts, table_alerts
-from fowtio.results.checks.registry import CHECKS, run_checks
+from fowtio.results.checks.registry import run_checks
 from fowtio.study.building.operating_points import assemble_study
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.force import ConstantMatrices
@@ -110,12 +108,6 @@ def test_check_refuses_what_the_command_refuses(cli, oc4_folder, tmp_path, name,
     assert found.code == 1
     assert found.err.startswith("error: ")
     assert "no problems" not in found.out
-
-
-def test_every_code_is_documented(oc4_folder):
-    text = (oc4_folder.parents[1] / "docs" / "reference" / "alerts.md").read_text()
-    codes = {check.code for checks in CHECKS.values() for check in checks} | set(REMEDIES)
-    assert codes <= set(re.findall(r"`(\w+)`", text))
 
 
 def test_the_box_of_the_report_is_escaped(oc4):

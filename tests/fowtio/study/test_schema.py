@@ -12,7 +12,7 @@ from fowtio.errors import CaseError, FormatError
 from fowtio.study.schemas.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
 from fowtio.study.schemas.schema import Schema, TableSchema, Value, check_mapping, read_by_schema
 from fowtio.study.schemas.writing import text_by_schema
-from validation.tools.pages import reference_page
+from validation.tools.pages import entry_list
 
 SCHEMA = Schema(
     what="boat file",
@@ -253,9 +253,10 @@ def test_what_is_written_reads_back(tmp_path_factory, length, heel, crew, statio
 
 
 def test_reference_page_names_everything():
-    page = reference_page(SCHEMA)
-    assert "| Length | number above 0 (m) | required | length over all |" in page
-    assert "| Share | number from 0 to 100 (%) | required | share |" in page
+    page = entry_list(SCHEMA.items().values())
+    assert "- `Length` (m, above 0; required): length over all." in page
+    assert "- `NMasts` (whole number of 0 or more): masts. Default: 1." in page
+    assert "- `Share` (%, from 0 to 100; required): share." in page
     assert "`CREW`" in page
 
 
