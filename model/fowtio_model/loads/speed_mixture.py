@@ -1,5 +1,8 @@
 """Damage and extremes of loads that are Gaussian at each rotor speed, while that varies slowly.
 
+The damage enters the rainflow DEL through the single-moment method. The upcrossings enter the
+extremes as the kurtosis that gives the same peak.
+
 Theory: docs/theory/operation.md#distribution-of-the-rotor-speed
 """
 

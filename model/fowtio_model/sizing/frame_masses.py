@@ -2,6 +2,10 @@
 
 `fowtio_model.hydro.strip.shape` defines the "moments" of a body.
 
+The masses are shared among the joints of their member. A last affine correction gives the frame
+exactly the mass, the centre and the inertia of the rigid platform (Olkin and Pukelsheim, Linear
+Algebra and its Applications 48, 1982, 257-263).
+
 Theory: docs/theory/hull_frame.md#the-frame-of-a-hull-file
 """
 

@@ -4,6 +4,11 @@ The force of a wave begins before its crest arrives, so F = X eta is not causal.
 is, and is fitted by a stable rational function with poles that all six forces share, as in
 HydroDyn's state-space excitation (ExctnMod 2).
 
+The poles are identified from the Hankel matrix of the impulse response, and lightly damped ones are
+added where the error is largest. The coefficients minimise the largest error of the responses. If
+that error stays large, the data are not causal at some frequencies, which a robust regression then
+discards.
+
 Source: Falnes (1995).
 
 Theory: docs/theory/fmu_model.md#wave-excitation
