@@ -215,7 +215,7 @@ def loads(
     interrupted run continues when the command is repeated.
 
     The design basis belongs in the study: limits such as OffsetLimit, the Life, S-N curves, safety
-    factors and strengths. The manual's page "Design criteria and load cases" lists them, with the
+    factors and strengths. The manual's page "Design loads" lists them, with the
     options that replace them for one run, and further options for records and clusters.
 
     The exit status is 3 if a load case has an error, or if the design fails and you have stated a

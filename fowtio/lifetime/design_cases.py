@@ -82,9 +82,9 @@ SHUTDOWNS = ("2.3", "4.2", "5.1")
 AVAILABLE = ("1.1", "1.2", "1.3", "1.6", *SHUTDOWNS, "6.1", "6.2", "6.3", "6.4")
 
 _TEN_MINUTE_INTENSITY = 0.11  # of the turbulent extreme wind, IEC 61400-1, 6.3.3.2
-_HOURLY_INTENSITY = (
-    0.12  # the same about an hourly mean; source 3 of docs/reference/design_criteria.md
-)
+# The same about an hourly mean: Federal Maritime and Hydrographic Agency of Germany, load case
+# definitions, table 3-1.1, https://digitale-bibliothek.bsh.bund.de/viewer/fulltext/130484/6/
+_HOURLY_INTENSITY = 0.12
 _CLASS_B = 0.14  # its reference intensity
 _HOURLY = 0.95  # hourly mean of the extreme wind over its mean of ten minutes
 _ONE_YEAR = 0.8  # extreme wind of one year over that of 50 years, IEC 61400-1, 6.3.3.2

@@ -1,7 +1,6 @@
 """The examples of docs/how-to/extending.md, against the built-in drag and against closed forms."""
 
 import re
-from contextlib import chdir
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -14,14 +13,14 @@ from tests.support import ROOT
 
 pytestmark = pytest.mark.extended
 
-PAGE = ROOT / "docs" / "how-to" / "extending.md"
+PAGE = ROOT / "docs" / "how-to" / "python.md"
 
 
 @pytest.fixture(scope="module")
-def page(oc4_folder, tmp_path_factory):
-    code = "".join(re.findall(r"^```python\n(.*?)^```", PAGE.read_text("utf-8"), re.M | re.S))
-    with chdir(tmp_path_factory.mktemp("extending")):  # an example saves a figure
-        exec(code.replace("my_study", oc4_folder.as_posix()), names := {})
+def page(oc4_folder):
+    _, section = PAGE.read_text("utf-8").split("## Add forces and bodies")
+    code = "".join(re.findall(r"^```python\n(.*?)^```", section, re.M | re.S))
+    exec(code.replace("my_study", oc4_folder.as_posix()), names := {})
     return SimpleNamespace(**names)
 
 
@@ -131,7 +130,7 @@ def test_alerts_of_forces(page, force, text):
 
 
 def test_a_copy_of_the_floater_responds_like_the_floater(page):
-    """Motions differ by the iteration's residual, tensions by the averaging (2 %, theory.md)."""
+    """Motions differ by the iteration's residual, tensions by the averaging (2 %)."""
     found = page.pair["swell"].statistics
     twin = found.select(["twin.surge", "twin.heave", "twin.pitch", "lines.T[2]"])
     first = found.select(["PtfmSurge", "PtfmHeave", "PtfmPitch", "T[2]"])

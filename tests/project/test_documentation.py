@@ -1,4 +1,4 @@
-"""Tutorials, guides and examples run as they stand; commands on all other pages are valid."""
+"""Guides and examples run as they stand; commands on all other pages are valid."""
 
 from __future__ import annotations
 
@@ -30,23 +30,11 @@ from tests.support.series_samples import hawc2
 from validation import demo
 
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
-TUTORIALS = (
-    "first_deck",
-    "first_fmu",
-    "python_round",
-    "single_files",
-    "code_to_code",
-    "own_floater",
-    "tower_design",
-    "passing_design",
-)
-COUPLING = "rosco_and_moordyn"
-# The Python blocks or commands of these pages repeat long tests, and run only before a release.
-LONG_PYTHON = ("state_space", "optimisation", "power_production")
-LONG_COMMANDS = ("elastic_hull",)
+GUIDES = {path.stem for path in (ROOT / "docs/how-to").glob("*.md")}
+SLOW = "<!-- slow -->"  # the fenced blocks below this line of a guide run only before a release
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
-    r"FILE|FOLDER|SOURCE|HOST:PORT",  # placeholders
+    r"FILE|FOLDER|SOURCE",  # placeholders
     r"Test24",  # a third-party deck, which tests/fowtio/formats/test_fast7_deck.py runs
     r"\b(published|members|basin|c4)\.fowt",  # measurements that are not bundled
     r"^optimise",  # many minutes
@@ -54,7 +42,7 @@ NOT_RUN = (
 )
 SLOW_COMMANDS = (
     r"^(loads|statespace|contour .*--study)",
-    r"^(run (study|spar)/|fmu my_study/oc4_operating)",
+    r"^(init elastic|run (elastic|spar)/|fmu my_study/oc4_operating)",
     r"^(bem|openfast|tune|validate my_study)",
     r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|simulate .*--shutdown)",
 )
@@ -104,30 +92,48 @@ class Command(NamedTuple):
         return any(re.search(pattern, self.line) for pattern in patterns)
 
 
-@pytest.mark.parametrize("name", TUTORIALS)
-@pytest.mark.extended
-@pytest.mark.ci_cases("first_deck", "code_to_code", "first_fmu", "own_floater", "python_round")
-def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
+@pytest.fixture
+def run_guide(cli, tmp_path, monkeypatch, capsys):
+    """A function that runs the fenced blocks of a text in order, and returns their variables."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
-    printed, names = "", {}
-    for kind, file, text in BLOCK.findall(PAGES[name].read_text(encoding="utf-8")):
-        if file:
-            _write(Path(file), text)
-        elif kind == "python":
-            exec(text, names)
-            printed += capsys.readouterr().out
-        elif kind == "text":
-            assert set(text.splitlines()) <= set(printed.splitlines())
-        for line in text.splitlines() if kind == "console" else ():
-            printed += _run(cli, _command(line.removeprefix("fowtio ")))
-    written = {
-        "code_to_code": "validation.xlsx",
-        "first_fmu": "*.csv",
-        "tower_design": "loads.xlsx",
-        "passing_design": "loads.xlsx",
-    }
-    assert list(Path("results").rglob(written.get(name, "results.xlsx")))
+    Path("validation").symlink_to(ROOT / "validation")
+
+    def run(page: str) -> dict:
+        printed, names = "", {}
+        for kind, file, text in BLOCK.findall(page):
+            if file:
+                _write(Path(file), text)
+            elif kind == "python":
+                exec(text, names)
+                printed += capsys.readouterr().out
+            elif kind == "text":
+                assert set(text.splitlines()) <= set(printed.splitlines())
+            for line in text.splitlines() if kind == "console" else ():
+                printed += _run(cli, _command(line.removeprefix("fowtio ")))
+        assert list(Path("results").iterdir())
+        return names
+
+    return run
+
+
+def _text(name: str) -> str:
+    return PAGES[name].read_text(encoding="utf-8")
+
+
+def _runnable_parts():
+    """Yield the quick part of each guide, and the whole guide if it has a slow part."""
+    for name in sorted(GUIDES - {"fmu"}):
+        quick, has_slow_part, _ = _text(name).partition(SLOW)
+        if "```console" in quick or "```python" in quick:
+            yield pytest.param(quick, id=name, marks=pytest.mark.extended)
+        if has_slow_part:
+            yield pytest.param(_text(name), id=f"{name}-all", marks=pytest.mark.slow)
+
+
+@pytest.mark.parametrize("page", list(_runnable_parts()))
+def test_guide_runs(page, run_guide):
+    run_guide(page)
 
 
 @pytest.mark.extended
@@ -138,7 +144,7 @@ def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
     monkeypatch.setenv("COLUMNS", "100")
     Path("records").mkdir()
     shutil.copy(oc4_folder / "reference" / "decay_heave.outb", "records")
-    text = PAGES["README"].read_text(encoding="utf-8")
+    text = _text("README")
     assert text.index(". .venv/bin/activate") < text.index("    fowtio ")
     targets = re.findall(r"^(\w+):", (ROOT / "Makefile").read_text(), re.M)
     assert set(re.findall(r"^    make (\w+)", text, re.M)) <= set(targets)
@@ -153,20 +159,19 @@ def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
 
 
 def test_the_readme_has_the_speed_of_the_manual():
-    block = re.search("<!-- bench: .*?<!-- end -->", PAGES["README"].read_text("utf-8"), re.S)
-    assert block[0] in PAGES["speed"].read_text("utf-8")
+    block = re.search("<!-- bench: .*?<!-- end -->", _text("README"), re.S)
+    assert block[0] in _text("accuracy")
 
 
 def test_the_index_links_to_every_page():
-    linked = re.findall(r"(\w+)\.md", PAGES["index"].read_text(encoding="utf-8"))
+    linked = re.findall(r"(\w+)\.md", _text("index"))
     assert set(PAGES) - set(linked) == {"index"}
 
 
-def test_every_tutorial_and_guide_shows_its_own_result():
-    guides = (path.stem for path in (ROOT / "docs/how-to").glob("*.md"))
+def test_every_guide_shows_its_own_result():
     shown = []
-    for name in {COUPLING, *TUTORIALS, *guides}:
-        figures = re.findall(r"]\(\.\./figures/guides/(\w+)", PAGES[name].read_text("utf-8"))
+    for name in GUIDES:
+        figures = re.findall(r"]\(\.\./figures/guides/(\w+)", _text(name))
         assert figures, name
         shown += figures
     assert sorted(shown) == sorted(path.stem for path in (ROOT / "docs/figures/guides").iterdir())
@@ -175,7 +180,10 @@ def test_every_tutorial_and_guide_shows_its_own_result():
 @pytest.mark.extended
 def test_no_text_installs_fowtio_by_name():
     """fowtio is not on PyPI, so that command would install someone else's package."""
-    by_name = re.compile(r"""fowtio\[|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b""")
+    # An address after "@" tells pip where the package is.
+    by_name = re.compile(
+        r"""fowtio\[(?![\w,]+] @ )|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b(?!\[)"""
+    )
     folders = ("benchmarks", "docs", "fowtio", "model", "templates", "tests", "validation")
     files = [*ROOT.glob("*.md"), *(path for name in folders for path in (ROOT / name).rglob("*"))]
     texts = [path for path in files if path.suffix in (".md", ".py", ".ipynb", ".j2", ".html")]
@@ -188,24 +196,15 @@ def _write(path: Path, text: str) -> None:
     path.write_text("".join([*lines, text, end]), encoding="utf-8")
 
 
-@pytest.mark.parametrize(
-    "name",
-    [
-        pytest.param(name, marks=pytest.mark.slow if name in LONG_PYTHON else ())
-        for name, path in PAGES.items()
-        if "```python" in path.read_text("utf-8")
-        and name not in ("README", "fmu", COUPLING, *TUTORIALS)
-    ],
-)
-@pytest.mark.extended
-def test_python_examples_run(name, examples):
-    _run_python(name)
+def test_only_guides_have_python_examples():
+    """Those of another page would not be tested."""
+    assert {name for name in PAGES if "```python" in _text(name)} <= {"README", *GUIDES}
 
 
 @pytest.mark.extended
-def test_the_coupled_examples_of_the_fmu(examples):
+def test_the_coupled_examples_of_the_fmu(run_guide):
     """The hull in Python has the period of the floating FMU, despite its constant added mass."""
-    variables = _run_python("fmu")
+    variables = run_guide(_text("fmu").partition(SLOW)[0])
     assert variables["controlled"] < 0.1 * variables["uncontrolled"]
     fowtio.export_fmu(variables["model"], "free.fmu", case="storm", inputs=["sea"], check=None)
     start = {"Sea.Hs": 0.0, "Initial.Pitch": np.radians(4.0)}
@@ -221,9 +220,9 @@ def test_the_coupled_examples_of_the_fmu(examples):
 
 @pytest.mark.skipif(installed_rosco() is None, reason="ROSCO is not installed")
 @pytest.mark.slow
-def test_rosco_and_moordyn_agree_with_the_self_contained_fmu(examples):
+def test_rosco_and_moordyn_agree_with_the_self_contained_fmu(run_guide):
     """10 % is the target for standard deviations against another code."""
-    variables = _run_python(COUPLING)
+    variables = run_guide(_text("fmu"))
     assert (variables["difference"].abs() < 0.1).all()
     means = [list(variables[name].mean()) for name in ("coupled", "whole")]
     assert means[0] == pytest.approx(means[1], rel=0.1)
@@ -232,13 +231,13 @@ def test_rosco_and_moordyn_agree_with_the_self_contained_fmu(examples):
 def _run_python(name: str) -> dict:
     """Run the Python blocks of a page, and return their variables."""
     names: dict = {"fowtio": fowtio}
-    for kind, _, text in BLOCK.findall(PAGES[name].read_text(encoding="utf-8")):
+    for kind, _, text in BLOCK.findall(_text(name)):
         if kind == "python":
             exec(text, names)
     return names
 
 
-@pytest.mark.parametrize("name", sorted(set(PAGES) - set(TUTORIALS)))
+@pytest.mark.parametrize("name", PAGES)
 @pytest.mark.extended
 def test_commands_are_valid(name):
     """Every command exists and knows its options; nothing runs."""
@@ -248,10 +247,10 @@ def test_commands_are_valid(name):
         command.make_context(command.name, words)
 
 
-def _commands(name: str) -> list[Command]:
-    """Return the commands in the code blocks of a page, in their order."""
-    text = PAGES[name].read_text(encoding="utf-8").replace("\\\n", " ")
-    text = BLOCK.sub(lambda block: textwrap.indent(block[3], "    "), text)
+def _commands(name: str, *, fenced: bool = True) -> list[Command]:
+    """Return the commands in the indented blocks of a page, and in the `fenced` ones."""
+    text = _text(name).replace("\\\n", " ")
+    text = BLOCK.sub(lambda block: textwrap.indent(block[3], "    ") if fenced else "", text)
     return [_command(line) for line in re.findall(r"^ {4,}fowtio (.+)$", text, re.M)]
 
 
@@ -284,9 +283,10 @@ def _run(cli, command: Command) -> str:
 
 def _guides():
     """Yield the quick commands of each page, and all that can run if some of them are slow."""
-    for name in sorted(set(PAGES) - {"README", *TUTORIALS}):
-        commands = [c for c in _commands(name) if not c.matches(*NOT_RUN)]
-        quick = [c for c in commands if not (name in LONG_COMMANDS or c.matches(*SLOW_COMMANDS))]
+    for name in sorted(set(PAGES) - {"README"}):
+        listed = _commands(name, fenced=name not in GUIDES)
+        commands = [c for c in listed if not c.matches(*NOT_RUN)]
+        quick = [c for c in commands if not c.matches(*SLOW_COMMANDS)]
         if quick:
             yield pytest.param(quick, id=name, marks=pytest.mark.extended)
         if quick != commands:
@@ -318,7 +318,7 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
         decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
         decay.to_csv(own / f"{name}.csv", index=False)
     decay.to_excel(own / "test12.xlsx", index=False)
-    scatter = pd.read_csv(io.StringIO(_block("load_cases", r"Hs \ Tp,")))
+    scatter = pd.read_csv(io.StringIO(_block("design_loads", r"Hs \ Tp,")))
     scatter.to_excel(own / "scatter.xlsx", index=False)
     hours = sample(fowtio.load_site("sardinia").model, 8766, np.random.default_rng(3))
     index = pd.date_range("2001-01-01", periods=len(hours), freq="h", name="time")
@@ -329,7 +329,7 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
 
 def _block(name: str, text: str) -> str:
     """Return the first code block of a page that contains a text."""
-    blocks = BLOCK.findall(PAGES[name].read_text(encoding="utf-8"))
+    blocks = BLOCK.findall(_text(name))
     return next(block for _, _, block in blocks if text in block)
 
 
@@ -411,7 +411,7 @@ def test_every_public_name_is_on_a_python_page():
 
 
 def test_architecture_and_recipes_name_files_and_functions_that_exist():
-    text = "".join(PAGES[name].read_text("utf-8") for name in ("architecture", "recipes"))
+    text = _text("development")
     paths = re.findall(r"`((?:fowtio|model|tests|validation)/[\w/.]+)`", text)
     assert len(paths) > 30
     assert [path for path in paths if not (ROOT / path).exists()] == []

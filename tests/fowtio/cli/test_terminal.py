@@ -118,7 +118,7 @@ def test_no_list_of_options_is_long(cli, name):
 
 
 def test_the_manual_has_the_options_that_the_help_leaves_out():
-    manual = (Path(__file__).parents[3] / "docs/reference/design_criteria.md").read_text("utf-8")
+    manual = (Path(__file__).parents[3] / "docs/how-to/design_loads.md").read_text("utf-8")
     options = [p for p in commands()["loads"].params if p.param_type_name == "option"]
     hidden = [p.opts[0] for p in options if p.hidden]
     assert len(options) - len(hidden) <= 20

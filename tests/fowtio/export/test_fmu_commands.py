@@ -14,7 +14,7 @@ from tests.support import ROOT
 
 
 def test_the_manual_lists_every_output_under_its_openfast_name():
-    page = (ROOT / "docs/reference/fmu_interface.md").read_text("utf-8")
+    page = (ROOT / "docs/how-to/fmu.md").read_text("utf-8")
     listed = dict(re.findall(r"^\| `(\w+)` \| `([\w.]+)` \|", page, re.M))
     assert listed == {
         channel.name: channel.fmu_name for channel in _DEFINITIONS if channel.fmu_name
