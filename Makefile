@@ -20,7 +20,7 @@ PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dis
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # modules are compiled when they are first used; most never are
 
-.PHONY: demo test static openfast openfast-programs workflows scorecard references differential lock docs bench windows wheel release clean
+.PHONY: demo test static openfast openfast-programs workflows scorecard references differential tables current-tables lock docs bench windows wheel release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
@@ -89,7 +89,7 @@ openfast: openfast-programs $(VENV)/.installed
 	    --target "$$($(BIN)/python -c 'import sysconfig; print(sysconfig.get_path("platlib"))')"
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
 
-# fowtio run against stored OpenFAST statistics; see docs/validation/validation.md.
+# fowtio run against stored OpenFAST statistics; see docs/validation/accuracy.md.
 SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m validation.tools.scorecard score $(ACCEPTED)
 scorecard: $(VENV)/.installed
 	$(if $(PUBLIC),$(SCORE) "$(PUBLIC)" --baseline validation/scorecard/public_decks.csv -o $(OUT)/public_decks)
@@ -98,11 +98,11 @@ scorecard: $(VENV)/.installed
 references: openfast
 	$(BIN)/python -m validation.tools.scorecard references --seeds $(SEEDS) -o $(OUT)/references
 
-# Changed inputs in fowtio against stored OpenFAST results; see docs/validation/differential.md.
+# Changed inputs in fowtio against stored OpenFAST results; see validation/differential/README.md.
 differential: $(VENV)/.installed
 	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m validation.tools.differential compare -o $(OUT)/differential $(ACCEPTED)
 
-# One lock file for all platforms and supported versions of Python; see docs/development/releases.md.
+# One lock file for all platforms and supported versions of Python; see docs/development/development.md.
 lock:
 	$(PYTHON) -m venv build/lock
 	build/lock/bin/pip install --quiet --disable-pip-version-check uv
@@ -128,18 +128,25 @@ wheel: $(VENV)/.tested
 	    fowtio init semi --hull designed/semi.toml --site sardinia --no-tune --quiet
 	@ls -l build/wheel/*.whl
 
-# RAFT and OpenFAST; long load tables; two processes on two idle cores; the main jobs against their limits
+# The speed beside RAFT and OpenFAST, and the main jobs against their limits
 bench: $(VENV)/.tested openfast
 	$(BIN)/python benchmarks/bench_peers.py --repeat $(REPEAT) $(ACCEPTED)
-	$(BIN)/python benchmarks/bench_loads.py scale $(ACCEPTED)
-	$(BIN)/python benchmarks/bench_loads.py jobs $(ACCEPTED)
 	$(BIN)/python benchmarks/speed.py $(ACCEPTED)
+
+# Every measured table of the manual and the README, on an idle machine; see docs/validation/accuracy.md. ONLY selects tables by a
+# part of their names, STALE=1 those of other versions, and HOURS=1 also repeats the stored hours of fowtio simulate.
+tables: $(VENV)/.complete openfast
+	PATH="$(abspath $(BIN)):$$PATH" $(BIN)/python -m validation.tools.tables $(if $(ONLY),"$(ONLY)") \
+	    $(if $(filter 1,$(STALE)),--stale) $(if $(filter 1,$(HOURS)),--hours)
+
+current-tables: $(VENV)/.installed
+	@$(BIN)/python -m validation.tools.tables --check
 
 # The wheel in Python for Windows under Wine, against the results of Linux
 windows: $(VENV)/.tested $(VENV)/.fmu openfast
 	PATH="$(abspath $(BIN)):$$PATH" CONDA="$(CONDA)" ROSCO_VERSION=$(ROSCO_VERSION) .ci/windows
 
-# What continuous integration leaves out; see docs/development/releases.md. A step that has passed leaves a file in build/release,
+# What continuous integration leaves out; see docs/development/development.md. A step that has passed leaves a file in build/release,
 # and runs again only after a change of its files. FOLDER selects the slow tests of one folder.
 TEST_FOLDERS = $(sort $(dir $(shell find $(or $(FOLDER),tests) -name 'test_*.py')))
 # make cannot handle a blank or a colon in a name, and no file of the project has one.
@@ -148,7 +155,7 @@ SOURCES := Makefile pyproject.toml requirements.lock tests/conftest.py \
     $(call files_in,fowtio model templates validation benchmarks tests/support docs/basin)
 NO_TESTS_SELECTED = 5  # an exit status of pytest
 
-release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,build/release/wheel)
+release: $(if $(FOLDER),,current-tables) $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,build/release/wheel)
 	$(if $(TEST_FOLDERS),,$(error FOLDER must name a folder of tests, such as tests/invariance))
 	@echo "All steps have passed. To repeat them, delete build/release."
 

@@ -2,41 +2,63 @@
 
     python benchmarks/bench_peers.py [--repeat 3] [--accept]
 
-The script needs OpenFAST (`make openfast`), and installs RAFT into build/peers.
+The script needs OpenFAST (`make openfast`), and installs RAFT into build/peers (1.3 GB).
 """
 
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import re
+import statistics
 import subprocess
 import sys
 import time
+import venv
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from long_jobs import LARGE, ONE_CASE, TABLE, large_study
-from speed_page import printed_block
+from speed_page import write_block
 
 ROOT = Path(__file__).resolve().parents[1]
 ONE_THREAD = dict.fromkeys(("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"), "1")
+OC4 = ROOT / "validation" / "oc4_deepcwind"
+RAFT = "openraft==2.0.4"
 OPENFAST_SECONDS = 100.0  # simulated; the time for one hour is extrapolated from them
+
+
+def raft_time(environment: Path, repeat: int) -> float:
+    """Return RAFT's time for the parked OC4; its environment is made when it is missing."""
+    python = environment / "bin" / "python"
+    if not python.is_file():
+        venv.create(environment, with_pip=True)
+        subprocess.run([python, "-m", "pip", "install", "-q", RAFT], check=True)
+    script = ROOT / "benchmarks" / "peers" / "openraft_oc4.py"
+    options = ["--coefficients", OC4 / "input/hydro/oc4", "--repeat", str(repeat)]
+    found = json.loads(subprocess.check_output([python, script, *options]).splitlines()[-1])
+    return found["setup_s"] + found["case_s"]
 
 
 def beside_raft(environments: Path, repeat: int) -> tuple[float, float]:
     """Return the times of RAFT and fowtio for the parked OC4 at 80 frequencies, with set-up."""
-    from peers.compare import CASE, own_run, run_peer
-
     import fowtio
+    from fowtio.analysis.analyse import solve_cases
+    from fowtio.study.building.operating_points import assemble_study
 
-    study = fowtio.load(CASE / "oc4_rigid_tower.fowt")
+    study = fowtio.load(OC4 / "oc4_rigid_tower.fowt")
     study = replace(study, settings=replace(study.settings, frequency_count=80))
-    arguments = ["--coefficients", str(CASE / "input/hydro/oc4"), "--repeat", str(repeat)]
-    own_run(study, 1)  # imports the modules
-    raft, own = run_peer("openraft", environments, arguments), own_run(study, repeat)
-    return raft["setup_s"] + raft["case_s"], own["setup_s"] + own["case_s"]
+
+    def own_time() -> float:
+        start = time.process_time()
+        solve_cases(assemble_study(study))
+        return time.process_time() - start
+
+    own_time()  # imports the modules
+    own = statistics.median(own_time() for _ in range(repeat))
+    return raft_time(environments / "openraft", repeat), own
 
 
 def in_python(study: Path) -> float:
@@ -105,10 +127,12 @@ def main() -> None:
     os.environ.update(ONE_THREAD)
     times = beside_openfast()
     times["Against RAFT: one load case"] = beside_raft(options.environments, options.repeat)
-    with printed_block("peers", accept=options.accept):
-        print(f"{'Processor time [s]':46}{'other program':>14}{'fowtio':>9}{'speed-up':>10}")
-        for name, (other, own) in times.items():
-            print(f"{name:46}{other:14.2f}{own:9.2f}{other / own:10.0f}")
+    table = [f"{'Processor time [s]':46}{'other program':>14}{'fowtio':>9}{'speed-up':>10}"]
+    for name, (other, own) in times.items():
+        table.append(f"{name:46}{other:14.2f}{own:9.2f}{other / own:10.0f}")
+    print(*table, sep="\n")
+    if options.accept:
+        write_block("peers", table)
 
 
 if __name__ == "__main__":

@@ -8,7 +8,6 @@ SEMI_15 = Path("validation/iea15_semi").resolve().as_posix()
 SEMI_22 = "validation/scorecard/semi_22mw/main.fst"
 BARGE = "validation/scorecard/barge_5mw/main.fst"
 LARGE = "validation/scorecard/semi_15mw/main.fst"
-# The limits are as first measured.
 LONG_COMMANDS = {  # name: arguments, limit [floors]; {studies} is the folder of `write_studies`
     "tune": ("tune validation/iea15_semi/semi.fowt", 52000),
     "fmu, 22 MW with dynamic lines": (f"fmu {SEMI_22} --wind-speed 5", 74000),

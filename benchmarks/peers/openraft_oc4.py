@@ -1,7 +1,6 @@
-"""openraft on the OC4 semisubmersible in white noise, parked: times, natural periods, responses as
-JSON.
+"""openraft on the OC4 semisubmersible in white noise, parked: its processor times as JSON.
 
-openraft needs an environment of its own (1.3 GB); `compare.py` makes it. Hydrodynamic coefficients
+openraft needs an environment of its own (1.3 GB); `bench_peers.py` makes it. The coefficients
 are those of OpenFAST's deck, or strip theory. Dimensions, drag coefficients, masses and lines are
 those of the platform's definition: A. Robertson et al. (2014), Definition of the Semisubmersible
 Floating System for Phase II of OC4, NREL/TP-5000-60601.
@@ -22,7 +21,6 @@ import numpy as np
 STEEL = 7850.0  # kg/m3
 LINE_ANGLES = np.radians([60.0, 180.0, 300.0])
 LEVEL = 1.0  # m2/Hz, of the white noise in OpenFAST's runs
-MOTIONS = ("surge", "sway", "heave", "roll", "pitch", "yaw")
 
 
 def main() -> None:
@@ -40,11 +38,9 @@ def main() -> None:
 
 
 def measure(frequencies: int, repeat: int, coefficients: Path | None) -> dict:
-    """Return processor times, natural periods and transfer functions of openraft."""
-    start = time.process_time()
+    """Return the processor times [s] of openraft's set-up and of one load case."""
     import raft
 
-    imported = time.process_time() - start
     setup, solve = [], []
     for _ in range(repeat):
         start = time.process_time()
@@ -54,19 +50,7 @@ def measure(frequencies: int, repeat: int, coefficients: Path | None) -> dict:
         model.analyzeCases()
         setup.append(ready - start)
         solve.append(time.process_time() - ready)
-    natural, _ = model.solveEigen()
-    found = model.results["case_metrics"][0][0]
-    waves = np.sqrt(2 * np.squeeze(found["wave_PSD"]) * (model.w[1] - model.w[0]))
-    rao = {name: found[f"{name}_RA"][0] / waves for name in ("surge", "heave", "pitch")}
-    rao["pitch"] *= np.pi / 180  # np.radians refuses complex amplitudes
-    return {
-        "import_s": imported,
-        "setup_s": statistics.median(setup),
-        "case_s": statistics.median(solve),
-        "natural_period_s": dict(zip(MOTIONS, (1 / np.abs(natural[:6])).tolist(), strict=True)),
-        "frequency_hz": (model.w / (2 * np.pi)).tolist(),
-        "rao": {name: [values.real.tolist(), values.imag.tolist()] for name, values in rao.items()},
-    }
+    return {"setup_s": statistics.median(setup), "case_s": statistics.median(solve)}
 
 
 def design(frequencies: int, coefficients: Path | None) -> dict:

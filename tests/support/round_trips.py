@@ -1,18 +1,11 @@
-"""Seeded round trips: from a bundled deck, through OpenFAST and a folder of files, to a study.
-
-`python -m tests.support.round_trips` prints their counts, and logs the outcome of each seed.
-"""
+"""Seeded round trips: from a bundled deck, through OpenFAST and a folder of files, to a study."""
 
 import re
 import shutil
 import subprocess
-import sys
-import tempfile
 from dataclasses import dataclass, replace
-from pathlib import Path
 
 import numpy as np
-import pandas as pd
 
 import fowtio
 from fowtio.analysis.load_case_points import steady_case
@@ -25,7 +18,6 @@ from fowtio.study.from_files import is_complete, write_files_study
 from fowtio_model.conventions import PLATFORM_DOFS
 from tests.support import ROOT
 from tests.support.folders import change, flat_copy
-from validation.tools.tables import print_table
 
 SEEDS = range(84)
 FLOATERS = ("spar_5mw", "semi_5mw", "barge_5mw", "semi_10mw", "semi_15mw", "semi_22mw", "tlp_5mw")
@@ -308,22 +300,3 @@ def _excessive_errors(recipe, model, deck):
         if right_std > 1e-6 and abs(std / right_std - 1) > STD_RTOL:
             excessive[name] = std / right_std - 1
     return excessive
-
-
-def main():
-    outcomes = [RIGHT, RIGHT_WITH_EDITS, SAYS_SO, SILENTLY_WRONG]
-    rows = [*outcomes, "right, but the comparison of `init` objects"]
-    counts = pd.DataFrame(0, pd.Index(rows, name="Outcome"), ["Complete", "Incomplete"])
-    for seed in SEEDS:
-        recipe = recipe_of(seed)
-        with tempfile.TemporaryDirectory() as work:
-            trip = round_trip(recipe, Path(work))
-        print(seed, recipe, trip, file=sys.stderr, flush=True)
-        kind = "Complete" if recipe.is_complete else "Incomplete"
-        counts.loc[trip.outcome, kind] += 1
-        counts.loc[rows[-1], kind] += trip.outcome == RIGHT and not trip.is_confirmed
-    print_table(counts)
-
-
-if __name__ == "__main__":
-    main()

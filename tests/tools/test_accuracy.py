@@ -66,13 +66,11 @@ def test_a_value_that_a_study_cannot_give_is_a_miss(scores):
     assert list(near.loc[".lin files with blade data", "operation"]) == [100, 0, 100]
 
 
-def test_the_summaries_give_the_sign_of_the_errors(scores):
+def test_the_summary_has_the_share_and_the_median_error(scores):
     errors = accuracy.design_errors(*scores)
     shares = {row[:2]: row[3:] for row in accuracy.pooled_table(errors).rows}
     assert shares["deck", "operation"] == ("100 % (100 to 100 %)", "4.1 %")
     assert shares["deck", "storm"] == ("0 % (0 to 0 %)", "50.0 %")
-    bias = {row[:3]: row[3:] for row in accuracy.bias_table(-errors).rows}
-    assert bias["deck", "storm", "Peak"] == pytest.approx((30, 1, 0, 1))
 
 
 def test_the_interval_counts_load_cases_and_not_channels():

@@ -1,4 +1,4 @@
-"""The blind test: its draw, the discretisation of its references, and its published scores."""
+"""The new load cases: their draw, the discretisation of their references, and their scores."""
 
 from dataclasses import replace
 

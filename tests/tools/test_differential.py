@@ -89,7 +89,7 @@ def test_the_page_is_current_and_has_enough_changes_with_an_effect():
     assert sum(effective != COMBINATION) >= 200
     assert sum(effective == COMBINATION) >= 30
     page = (ROOT / PAGE).read_text(encoding="utf-8")
-    assert generated_page(page, PUBLISHED, VARIANTS) == page
+    assert generated_page(page, PUBLISHED) == page
     assert changes_csv(PUBLISHED, VARIANTS) == (ROOT / CHANGES).read_text(encoding="utf-8")
 
 

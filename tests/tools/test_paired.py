@@ -139,6 +139,6 @@ def test_the_stored_records_are_periodic():
     # This rotor idles through 1.15 turns in a period, so each gust meets it at another azimuth.
     # The record is scored nevertheless; see validation/scorecard/README.md.
     of_scorecard = {"semi_15mw_storm"}
-    # No drawn load case may be left out; docs/validation/blind.md names these.
+    # No drawn load case may be left out; that README names these too.
     of_blind_test = {"semi_15mw_blind_storm", "windcrete_blind_storm", "windcrete_blind_operation"}
     assert aperiodic == of_scorecard | of_blind_test

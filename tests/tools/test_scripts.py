@@ -26,7 +26,7 @@ from tests.support import ROOT
 from validation.tools.third_party import SHARED
 
 FOLDERS = ("validation/scripts", "validation/moorings", "benchmarks")
-HELPERS = {"driver", "hindcast_record", "long_jobs", "speed_page"}  # that the scripts import
+HELPERS = {"driver", "long_jobs", "speed_page"}  # that the scripts import
 SCRIPTS = {
     path.stem: path.relative_to(ROOT)
     for folder in FOLDERS
@@ -49,8 +49,6 @@ class ShortForm:
         A part of the output, without the bars of tables. `#` is a number, and `...` any text.
     constants : dict
         New values of the names that the script defines or imports. A string is an expression.
-    patches : dict
-        New values of constants of fowtio, by their full names.
     prepare : callable or None
         It writes or shortens input files in the working folder.
     writes : sequence of str
@@ -64,7 +62,6 @@ class ShortForm:
     command: str
     prints: str = ""
     constants: dict[str, object] = field(default_factory=dict)
-    patches: dict[str, object] = field(default_factory=dict)
     prepare: Callable[[], None] | None = None
     writes: Sequence[str] = ()
     openfast: bool = False
@@ -142,15 +139,10 @@ SHORT_FORMS = [
     ShortForm("basin", "published deck sea1 # # #", reference="reference/external/basin_waves"),
     ShortForm(f"bundled_records {OC4}/oc4.fowt white_noise", "white_noise RAO # # #"),
     ShortForm("compare network", "network # # #"),
-    ShortForm(
-        "error_rates right wrong openfast",
-        "all # # ... white noise ... fail ... tower # # #",
-        {"FLOATERS": "FLOATERS[1:2]", "CASES": "CASES[1:2]", "PLANTED": "PLANTED[:1]"}
-        | {"LONG": 1200.0, "LENGTHS": (600.0,), "OPENFAST_STUDIES": ["semi_10mw/openfast.fowt"]},
-    ),
     ShortForm("hydro_loads", "oc4 radiation # – #", {"DECKS": "{'oc4': DECKS['oc4']}"}),
+    ShortForm("hull_frame", "fowtio, rigid # #"),
+    ShortForm("moving_base", "semi_15mw, operating # # # # # # #"),
     ShortForm("unsteady_storms", "semi_5mw RootMxb1 # # #"),
-    ShortForm("idling_storms", "spar_5mw, 44 m/s", {"STORMS": "STORMS[:1]", "DURATION": 200.0}),
     ShortForm("planted_causes oc4_rigid_tower", "flexibility of the tower, established"),
     ShortForm(
         "compare --moordyn network",
@@ -198,20 +190,8 @@ SHORT_FORMS = [
         "3.0 4.0 5.0 ... # # #",
         {"MAX_CASES": 1, "SETTINGS": "FatigueSettings(method='dirlik', tolerance=0.5)"},
     ),
-    ShortForm(
-        "dlc12",
-        "error [%] # # # #",
-        prepare=lambda: drop_rows(
-            "validation/scorecard/dlc12/semi_15mw/study.fowt", "u05", "u08", "u11"
-        ),
-    ),
     ShortForm("elastic_hull modes", "tower_fa1 # # # # #"),
     ShortForm("elastic_hull waves", "M1N1MKye # #"),
-    ShortForm(
-        "elastic_hull distribution",
-        "M1N1MKye #",
-        {"OMEGA": "OMEGA[::4]", "PANEL_LENGTH": 6.0, "PANELS_AROUND": 8, "SEAS": "SEAS[2:3]"},
-    ),
     ShortForm(
         "elastic_hull converge out",
         "M1N1MKye #",
@@ -225,16 +205,6 @@ SHORT_FORMS = [
         prepare=short_elastic_deck,
         writes=["validation/oc4_elastic/reference/waves.outb"],
         openfast=True,
-    ),
-    ShortForm(
-        "events",
-        "spar pitch FMU # # # # # ... spar gust # # #",
-        {
-            "PARKED": "{'spar': PARKED['spar']}",
-            "RELEASES": "{'pitch': RELEASES['pitch']}",
-            "IN_WIND": "IN_WIND[:1]",
-        },
-        writes=["docs/figures/events_decays.png", "docs/figures/events_in_wind.png"],
     ),
     ShortForm(
         "events out",
@@ -341,23 +311,12 @@ SHORT_FORMS = [
         openfast=True,
     ),
     ShortForm(
-        "source_results designs",
-        "tuscany cost −44.7 # ... tuscany third # #",
+        "source_results",
+        "tuscany cost −44.7 # ... OC4 pitch # #",
         {"SITES": ["tuscany"]},
         writes=["docs/figures/thesis_designs.png"],
     ),
-    ShortForm("source_results frequencies simulations", "OC4 pitch # # ... operating RAO # #"),
-    ShortForm("source_results peaks", "in a regular wave # # # # ... upscaled # # # #"),
-    ShortForm("source_results contours fatigue anchors", "sardinia 50 25 # # ... fowtio # # # #"),
-    ShortForm("source_results damping offset", "tower_fa1 # # # ... OC4 # #"),
-    ShortForm(
-        "source_results pictures", writes=["docs/figures/inputs.png", "docs/figures/added_mass.png"]
-    ),
-    ShortForm(
-        "source_searches",
-        "tuscany fatigue fowtio # # ... tuscany fatigue # #",
-        {"SITES": ["tuscany"]},
-    ),
+    ShortForm("source_searches", "tuscany fatigue fowtio # #", {"SITES": ["tuscany"]}),
     ShortForm(
         "tower_sections out",
         "TwrMy@53.82m # # # # ... TwrMxy@30m # #",
@@ -380,15 +339,6 @@ SHORT_FORMS = [
         "FMU through FMPy: # s, # times faster",
         {"HOUR": 300.0},
         openfast=True,
-    ),
-    ShortForm(
-        "bench_loads accuracy --step 175 --seeds 1",
-        "DELs beyond 0 # # ... # of #",
-        {"TOLERANCE": 0.5},
-        patches={
-            f"fowtio.lifetime.interpolation.{module}.FIRST_ROWS": 12
-            for module in ("results", "sampling")
-        },
     ),
     ShortForm(
         f"convergence validation/shared_mooring/pair.fowt {OC4}/oc4_rigid_tower.fowt",
@@ -449,11 +399,9 @@ def with_marks(form: ShortForm):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("form", [with_marks(form) for form in SHORT_FORMS])
-def test_short_form(form, working_copy, capfd, monkeypatch):
+def test_short_form(form, working_copy, capfd):
     script = working_copy / SCRIPTS[form.script]
     script.write_text(with_constants(script.read_text("utf-8"), form.constants), "utf-8")
-    for name, value in form.patches.items():
-        monkeypatch.setattr(name, value)
     if form.prepare:
         form.prepare()
     for file in filter(os.path.exists, form.writes):

@@ -2,7 +2,7 @@
 
     python -m validation.moorings.compare [--moordyn] [CASE ...]
 
-This prints the table of floater_validation.md. `--moordyn` runs the driver first and stores its
+This prints a table of accuracy.md. `--moordyn` runs the driver first and stores its
 statistics in reference.json, which takes 20 minutes for all cases. All cases but `network` need
 NREL's reference designs; see validation/third_party.toml.
 """

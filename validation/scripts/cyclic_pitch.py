@@ -1,4 +1,4 @@
-"""The response to a cyclic blade pitch against OpenFAST; see docs/validation/export_validation.md.
+"""The response to a cyclic blade pitch against OpenFAST.
 
 python -m validation.scripts.cyclic_pitch         # prints the table
 python -m validation.scripts.cyclic_pitch FOLDER  # renews the reference; OpenFAST runs there

@@ -1,6 +1,5 @@
-"""Compare free decays, a gust, a wind step and a shutdown with OpenFAST.
+"""Free decays, a gust, a wind step and a shutdown in OpenFAST, which the tests compare with.
 
-python -m validation.scripts.events           # prints the tables and draws the figures
 python -m validation.scripts.events FOLDER    # renews the records in wind; OpenFAST runs there
 """
 
@@ -9,19 +8,15 @@ from __future__ import annotations
 import sys
 from dataclasses import replace
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 import numpy as np
 
 import fowtio
-from fowtio.events import Event, OperatingGust, Release, Shutdown, WindStep, event_case
+from fowtio.events import Event, OperatingGust, Release, Shutdown, WindStep
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.openfast.report import event_record
 from fowtio.openfast.runs import find_program, run_all, write_runs
-from fowtio.report.chart import DASHED, INK, ORANGE, SMALL, Chart, Curve, Panel
-from fowtio.report.plot import save_figure
-from fowtio.simulation.report import time_panel
 from validation.tools.reference_runs import stored_plan
 
 VALIDATION = Path(__file__).resolve().parents[1]
@@ -36,8 +31,6 @@ IN_GUST = Shutdown(np.radians(8.0), gust="B", delay=4.0)
 PLAN = stored_plan(transient=100.0, duration=50.0, step=0.05)
 CHANNELS = ("TwrBsMyt", "PtfmPitch", "RotSpeed")
 _RECORDED = (*CHANNELS, "Wind1VelX", "PtfmSurge", "RtAeroFxh", "NcIMUTAxs", "RootMyb1")
-_COMPARED = [name for name in _RECORDED if name != "Wind1VelX"]
-_STYLES = {"OpenFAST": {"colour": INK}, "simulate": {}, "FMU": {"colour": ORANGE, "dash": DASHED}}
 
 
 def write_records(folder: Path) -> None:
@@ -86,83 +79,5 @@ def in_wind(floater: str, event: Event) -> tuple[TimeSeries, TimeSeries]:
     return fowtio.simulate(model, event=event, duration=record.time[-1]), record
 
 
-def _panel(title: str, histories: dict[str, tuple[np.ndarray, np.ndarray]]) -> Panel:
-    curves = [
-        Curve(x=x, y=y, label=key, width=1.1, **_STYLES[key]) for key, (x, y) in histories.items()
-    ]
-    return replace(time_panel(title, curves), width=SMALL)
-
-
-def _print_heading(*headings: str) -> None:
-    print(f"\n| {' | '.join(headings)} |\n{'| --- ' * len(headings)}|")
-
-
-def _print_row(labels: list[str], ratios: np.ndarray) -> None:
-    errors = [f"{100 * (ratio - 1):+z.1f}".replace("-", "−") for ratio in ratios]
-    print(f"| {' | '.join([*labels, *errors])} |", flush=True)
-
-
-def compare_decays(floater: str, fmu: Path) -> list[Panel]:
-    """Print the errors of five amplitudes [%], and return the overlays. The FMU is written."""
-    model = fowtio.build(PARKED[floater])
-    still = event_case(model, None, Release(**RELEASES))
-    fowtio.export_fmu(fowtio.analyse(model, [still]), fmu, inputs=["sea"])
-    panels = []
-    for dof, offset in RELEASES.items():
-        series, record = decay(floater, dof)
-        name = f"Ptfm{dof.title()}"
-        by_fmu = fowtio.simulate_fmu(
-            fmu,
-            duration=record.time[-1],
-            start={f"Initial.{dof.title()}": offset},
-            outputs=[f"Platform.{dof.title()}"],
-        )
-        motion = by_fmu.values[:, 0]
-        histories = {
-            "OpenFAST": (record.time, record.channel(name)),
-            "simulate": (series.time, series.channel(name)),
-            "FMU": (by_fmu.time, np.degrees(motion) if dof == "pitch" else motion),
-        }
-        for engine in ("simulate", "FMU"):
-            ratios = amplitudes(histories[engine][1]) / amplitudes(record.channel(name))
-            _print_row([floater, dof, engine], ratios)
-        panels.append(_panel(f"{floater}: {name} [{record.unit(name)}]", histories))
-    return panels
-
-
-def compare_in_wind(floater: str, event: Event) -> list[Panel]:
-    """Print the errors of the ranges [%], and return the overlays."""
-    series, record = in_wind(floater, event)
-    label = event.name.replace("_", " ")
-    ratios = [np.ptp(series.channel(name)) / np.ptp(record.channel(name)) for name in _COMPARED]
-    _print_row([floater, label], np.array(ratios))
-    sources = {"OpenFAST": record, "simulate": series}
-    return [
-        _panel(
-            f"{floater}, {label}: {name} [{record.unit(name)}]",
-            {key: (source.time, source.channel(name)) for key, source in sources.items()},
-        )
-        for name in CHANNELS
-    ]
-
-
-def main() -> None:
-    """Print the rows of both tables, and draw both figures."""
-    figures, decays, others = VALIDATION.parent / "docs/figures", [], []
-    _print_heading("floater", "release", "model", "amplitude 1", *"2345")
-    with TemporaryDirectory() as folder:
-        for floater in PARKED:
-            decays += compare_decays(floater, Path(folder, "parked.fmu"))
-    save_figure(Chart(panels=decays, columns=3), figures / "events_decays.png")
-    _print_heading("floater", "event", *_COMPARED)
-    for event in IN_WIND:
-        for floater in PARKED:
-            others += compare_in_wind(floater, event)
-    save_figure(Chart(panels=others, columns=3), figures / "events_in_wind.png")
-
-
 if __name__ == "__main__":
-    if len(sys.argv) > 1:
-        write_records(Path(sys.argv[1]))
-    else:
-        main()
+    write_records(Path(sys.argv[1]))

@@ -1,4 +1,4 @@
-"""The FMU against OpenFAST in large motions; see docs/validation/export_validation.md.
+"""The FMU against OpenFAST in large motions; see docs/validation/accuracy.md.
 
 python -m validation.scripts.fmu_against_openfast         # prints the table
 python -m validation.scripts.fmu_against_openfast FOLDER  # renews the records; OpenFAST runs there

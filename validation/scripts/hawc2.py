@@ -3,7 +3,7 @@
     python -m validation.scripts.hawc2 [VARIANT ...]
 
 It needs the third-party deck and HAWC2's workbook; see validation/third_party.toml. Without a name,
-all `VARIANTS` are computed. docs/validation/independent.md states the assumptions.
+all `VARIANTS` are computed. docs/validation/accuracy.md states the assumptions.
 """
 
 from __future__ import annotations

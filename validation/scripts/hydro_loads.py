@@ -1,7 +1,7 @@
 """The hydrodynamic loads of OC4 and of the spar against OpenFAST, in oblique irregular waves.
 
 The first table has the largest errors of the replay. The second shows which load the validation
-names when one coefficient of OC4 is wrong. Both are in docs/validation/floater_validation.md.
+names when one coefficient of OC4 is wrong.
 With a folder, OpenFAST first runs there and renews the records in validation/short_records.
 
 python -m validation.scripts.hydro_loads [FOLDER]

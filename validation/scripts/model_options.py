@@ -148,7 +148,7 @@ def compare_tower_loads(
 
     The modal shear force is the stiffness of the first fore-aft mode times its deflection. The
     modal moment is that force times the length of the tower. These are eq. 5.7 and 5.8 of the
-    thesis from which the method comes; see docs/validation/source_results.md.
+    thesis from which the method comes; see docs/validation/thesis.md.
 
     Returns
     -------

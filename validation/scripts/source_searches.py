@@ -1,4 +1,4 @@
-"""The searches of the source thesis beside their published optima; see source_results.md.
+"""The searches of the source thesis beside its optima; see docs/validation/thesis.md.
 
 python -m validation.scripts.source_searches
 
@@ -28,8 +28,8 @@ def row(result: OptimisationResult, dimensions: np.ndarray) -> dict[str, str]:
 
 
 def main() -> None:
-    """Run the three stages at both sites, and print their optima and durations."""
-    optima, durations = {}, {}
+    """Run the three stages at both sites, and print their optima."""
+    optima = {}
     for site in SITES:
         study = fowtio.load_optimisation(site)
         with workers(2) as mapper:
@@ -44,13 +44,8 @@ def main() -> None:
                 ]
             optima[site, name, "thesis"] = row(result, published[PUBLISHED[name]])
             optima[site, name, "fowtio"] = row(result, stage.archive.designs[found])
-            durations[site, name] = {
-                "designs": str(len(stage.archive.violation)),
-                "duration [s]": stage.seconds,
-            }
     caption = "**The optima** of the thesis (Tables 31 to 38), and those that fowtio finds."
     show(caption, optima, ["site", "stage", "found by"], decimals=0)
-    show("**The effort** of the searches on two cores.", durations, ["site", "stage"], decimals=0)
 
 
 if __name__ == "__main__":

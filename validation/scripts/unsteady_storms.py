@@ -2,7 +2,7 @@
 
 The stored references have steady polars. With --openfast, the same seeds are run with unsteady
 aerofoils, which takes about 20 minutes of one core, and their statistics are stored beside the
-references. The table is that of docs/validation/turbine_validation.md.
+references. The table is that of docs/validation/accuracy.md.
 
 python -m validation.scripts.unsteady_storms [--openfast]
 """

@@ -42,7 +42,7 @@ def compare(
         report.write_results(results, FOLDER / report.RESULTS)
         write_file(report.VERSION, f"{__version__}\n")
         stored, page = report.read_results(FOLDER / report.RESULTS), report.PAGE
-        write_file(page, report.generated_page(page.read_text(encoding="utf-8"), stored, variants))
+        write_file(page, report.generated_page(page.read_text(encoding="utf-8"), stored))
         write_file(report.CHANGES, report.changes_csv(stored, variants))
     return write_document(report.differential_document(results), out, figures=False)
 

@@ -1,4 +1,4 @@
-"""Tables of the comparison, for the terminal and for docs/validation/differential.md."""
+"""Tables of the comparison, for the terminal and for docs/validation/accuracy.md."""
 
 from __future__ import annotations
 
@@ -13,11 +13,10 @@ from fowtio.report.table import Table, columns
 from validation.tools.data_files import table_csv
 from validation.tools.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
 from validation.tools.differential.variants import BASE, COMBINATION, Variant
-from validation.tools.scorecard.report import markdown
 from validation.tools.tables import ROOT, replace_block, with_version
 
-PAGE, RESULTS = Path("docs/validation/differential.md"), "results.csv"
-CHANGES = PAGE.with_suffix(".csv")
+PAGE, RESULTS = Path("docs/validation/accuracy.md"), "results.csv"
+CHANGES = PAGE.with_name("differential.csv")
 VERSION = ROOT / "validation/differential/version.txt"  # of fowtio, when it gave the RESULTS
 _FEW = 20  # a selection up to this size is listed in full
 
@@ -46,26 +45,10 @@ def differential_document(results: pd.DataFrame) -> Document:
     )
 
 
-def generated_page(page: str, results: pd.DataFrame, variants: Mapping[str, Variant]) -> str:
-    """Return the text of PAGE with the tables of these results."""
-    bases = [
-        (
-            v.name,
-            v.base.name if v.base else "",
-            v.about,
-            *results.loc[v.name, ["error", "quantity"]],
-        )
-        for v in variants.values()
-        if v.module == BASE
-    ]
-    blocks = {
-        "summary": f"{_headline(results)}\n\n{markdown(_counts(results))}",
-        "bases": markdown(_table("Deck | From | Description | Error [%:.1f] | Quantity", bases)),
-    }
-    version = VERSION.read_text(encoding="utf-8").strip()
-    for name, content in blocks.items():
-        page = replace_block(page, name, with_version(content, version), "differential")
-    return page
+def generated_page(page: str, results: pd.DataFrame) -> str:
+    """Return the text of PAGE with the counts of these results."""
+    content = with_version(_headline(results), VERSION.read_text(encoding="utf-8").strip())
+    return replace_block(page, "summary", content, "differential")
 
 
 def changes_csv(results: pd.DataFrame, variants: Mapping[str, Variant]) -> str:
@@ -86,10 +69,10 @@ def _headline(results: pd.DataFrame) -> str:
         "combinations": results[results.module == COMBINATION],
     }
     return " ".join(
-        f"Of {len(rows)} {kind}, {sum(rows.verdict == AGREES)} agree, "
-        f"{sum(rows.verdict == REPORTED)} are reported and {sum(rows.verdict == WRONG)} are "
-        f"silently wrong; {sum(rows.effect > TOLERANCE)} change the response of OpenFAST by more "
-        f"than {TOLERANCE:g} %."
+        f"fowtio agrees with OpenFAST in {sum(rows.verdict == AGREES)} of {len(rows)} {kind}, "
+        f"reports {sum(rows.verdict == REPORTED)}, and is silently wrong in "
+        f"{sum(rows.verdict == WRONG)}. Of these {kind}, {sum(rows.effect > TOLERANCE)} alter the "
+        f"response of OpenFAST by more than {TOLERANCE:g} %."
         for kind, rows in kinds.items()
         if len(rows)
     )

@@ -208,7 +208,7 @@ def blind(
     out, program = output_folder(out, "blind"), find_program(None)
     cases = list(blind_cases(out, only))
     if not cases:
-        raise ModelError(f"no load case of the blind test has {only!r} in its name")
+        raise ModelError(f"no new load case has {only!r} in its name")
     for name, study, case in cases:
         is_new = not record_path(name).exists()
         if is_new:

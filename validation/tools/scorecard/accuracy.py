@@ -183,14 +183,19 @@ def warning_rates(errors: pd.DataFrame, statistics: pd.DataFrame) -> str:
     needless = ", ".join(f"`{code}` in `{case}`" for case, code in is_true.index[~is_true])
     missed = (
         f"**Missing warnings.** A channel needs a warning if its error exceeds {LARGE_ERROR:g} %"
-        " even after random scatter is allowed for. This applies to"
-        f" {with_count(len(unwarned), 'channel')}, and {unwarned.sum() or 'no'} warnings are"
-        " missing."
+        " even after random scatter is allowed for. "
     )
+    if unwarned.empty:
+        missed += "No channel has such an error."
+    else:
+        missed += (
+            f"This applies to {with_count(len(unwarned), 'channel')}, and fowtio warns of"
+            f" {(~unwarned).sum()}."
+        )
     false_alarms = (
         "**False alarms.** A warning on accuracy is justified if a channel that it names is more"
-        f" than {100 * WARNING_EFFECT:g} % wrong. Of {len(is_true)} such warnings, {is_true.sum()}"
-        " are justified."
+        f" than {100 * WARNING_EFFECT:g} % wrong. This holds for {is_true.sum()} of"
+        f" {with_count(len(is_true), 'such warning')}."
     )
     if needless:
         false_alarms += f" fowtio needlessly gives the warning {needless}."
@@ -217,7 +222,7 @@ def share_with_interval(errors: pd.DataFrame, limit: float) -> tuple[float, floa
     return 100 * within.sum() / counts.sum(), low, high
 
 
-def pooled_table(errors: pd.DataFrame, subject: str = "Results") -> Table:
+def pooled_table(errors: pd.DataFrame) -> Table:
     """Return the share of all errors within 10 % with its interval, by input and condition."""
     limit, rows = LIMITS[-1], []
     for kind, group in errors.groupby(["input", "condition"], sort=False):
@@ -226,7 +231,7 @@ def pooled_table(errors: pd.DataFrame, subject: str = "Results") -> Table:
         rows.append((*kind, count, f"{share:.0f} % ({low:.0f} to {high:.0f} %)", f"{median:.1f} %"))
     headings = columns(
         "Input | Condition | Load cases [:.0f]",
-        f"{subject} within {limit:g} % of OpenFAST | Median error",
+        f"Results within {limit:g} % of OpenFAST | Median error",
     )
     return Table(name="accuracy", title="Accuracy", columns=headings, rows=tuple(rows))
 
@@ -252,29 +257,3 @@ def from_the_mean(scores: pd.DataFrame) -> pd.DataFrame:
         difference = scores[f"{extreme}_fowtio"] - scores[f"{extreme}_openfast"]
         scores[f"{extreme}_error"] = 100 * difference / larger
     return scores
-
-
-def bias_table(errors: pd.DataFrame) -> Table:
-    """Return the median error of each statistic, and how many values are too low and too high."""
-    rows, limit = [], LIMITS[-1]
-    for kind, group in errors.groupby(["input", "condition"], sort=False):
-        for key, name in _STATISTICS.items():
-            error = group[key].dropna()
-            counts = error.count(), (error < -limit).sum(), (error > limit).sum()
-            rows.append((*kind, name, error.median(), *counts))
-    headings = columns(
-        "Input | Condition | Statistic | Median error [%:.1f] | Values [:.0f]",
-        f"Below −{limit:g} % [:.0f] | Above +{limit:g} % [:.0f]",
-    )
-    return Table(name="bias", title="Sign of the errors", columns=headings, rows=tuple(rows))
-
-
-def convergence_table(convergence: pd.DataFrame) -> Table:
-    """Return by how much a finer discretisation changes σ and DEL of the design channels."""
-    rows = []
-    for case, group in design_channels(convergence).groupby("case"):
-        changes = group[["std_error", "del_error"]].abs().stack()
-        _, channel, _ = changes.idxmax()
-        rows.append((case, changes.median(), changes.max(), channel))
-    headings = columns("Load case | Median change [%:.1f] | Largest change [%:.1f] | Its channel")
-    return Table(name="convergence", title="Convergence", columns=headings, rows=tuple(rows))

@@ -1,4 +1,4 @@
-"""The blind test: the two comparisons of `paired`, in load cases that development has not seen.
+"""The new load cases: the two comparisons of `paired`, in conditions that were drawn at random.
 
 fowtio reads the decks with their own discretisation. OpenFAST gets a finer one, whose convergence
 is measured by refining it once more.

@@ -17,11 +17,11 @@ from validation.tools.scorecard.score import CaseScore, all_scores, read_scores,
 from validation.tools.tables import replace_block, with_version
 
 FOLDER = Path("validation/scorecard")
-BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
+BASELINE = FOLDER / "baseline.csv"
 BLIND = FOLDER / "blind"
 VERSIONS = FOLDER / "versions.json"  # of the scores that continuous integration does not repeat
-_PAGE = "docs/validation/validation.md"
-_BLIND_PAGE = "docs/validation/blind.md"
+_PAGE = "docs/validation/accuracy.md"
+_RATIOS = ("paired", "statistics")  # `simulate` over OpenFAST, and `run` over `simulate`
 _LIMITS = (
     "The model predicts each load case from the deck, at default settings. It takes only the "
     "resolution of the wind field from the OpenFAST records.",
@@ -74,93 +74,68 @@ def publish(root: Path, report: Path, cases: Sequence[CaseScore]) -> None:
 
 
 def generated_pages(root: Path) -> dict[str, str]:
-    """Return README, the validation pages and their CSV files with the figures of the baselines."""
-    scores, public = (read_scores(root / name) for name in (BASELINE, PUBLIC_BASELINE))
-    paired, statistics = (read_scores(root / FOLDER / f"{n}.csv") for n in ("paired", "statistics"))
-    errors = accuracy.design_errors(scores, paired, statistics)
-    table = markdown(accuracy.accuracy_table(errors))
+    """Return README, the page of accuracy and its CSV files with the figures of the baselines."""
+    scorecard = [read_scores(root / FOLDER / f"{n}.csv") for n in ("baseline", *_RATIOS)]
+    new = [read_scores(root / BLIND / f"{n}.csv") for n in ("files", *_RATIOS)]
+    scores, paired, statistics = scorecard
+    errors, new_errors = accuracy.design_errors(*scorecard), accuracy.blind_errors(*new)
+
     versions = json.loads((root / VERSIONS).read_text(encoding="utf-8"))
     simulated = " and ".join(sorted({versions["hours"], versions["paired"]}))
     of_both = versions["statistics"]
     if simulated != of_both:
         of_both += f", against stored results of `fowtio simulate` from {simulated}"
-    misses = markdown(accuracy.largest_misses(errors, statistics))
-    of_simulate = statistics.drop(list(accuracy.HOURS_OF_OPENFAST), level="case")
-    statement = f"{tables.headline(scores)}\n\n{tables.CRITERION}"
-    pooled, peaks = (
-        with_version(text, of_both) for text in _pooled(root, (scores, paired, statistics))
+    of_new = " and ".join(sorted({version for part in new for version in part["version"]}))
+
+    pooled = markdown(accuracy.pooled_table(pd.concat([errors, new_errors])))
+    development = (
+        "Most load cases served fowtio's development. In the"
+        f" {len(new_errors.index.unique('case'))} cases drawn afterwards, the share from a deck is"
+        f" {accuracy.deck_shares(new_errors)}."
     )
+    table = markdown(accuracy.accuracy_table(errors))
+    of_simulate = statistics.drop(list(accuracy.HOURS_OF_OPENFAST), level="case")
     blocks = {
-        "pooled": pooled,
-        "peaks": peaks,
+        "pooled": with_version(f"{pooled}\n\n{development}\n\n{_peaks(scorecard, new)}", of_both),
         "accuracy": with_version(f"{table}\n\n{accuracy.lacking_cases(errors, paired)}", of_both),
-        "misses": with_version(
-            f"{misses}\n\n{accuracy.warning_rates(errors, statistics)}", of_both
-        ),
-        "statement": with_version(statement),
-        "public": with_version(tables.headline(public)),
+        "misses": with_version(_misses(errors, statistics), of_both),
+        "statement": with_version(f"{tables.headline(scores)}\n\n{tables.CRITERION}"),
         "paired": with_version(tables.simulation_headline(paired), versions["paired"]),
         "statistics": with_version(tables.simulation_headline(of_simulate), of_both),
+        "new load cases": with_version(_misses(new_errors, new[-1]), of_new),
     }
-    pages = {_PAGE: _with_blocks(root / _PAGE, blocks)}
-    pages["README.md"] = _with_blocks(root / "README.md", {"pooled": pooled})
-    pages["docs/validation/accuracy_by_load_case.csv"] = table_csv(accuracy.error_table(errors))
-    pages["docs/validation/errors_by_channel.csv"] = table_csv(tables.channel_summary(scores))
-    pages["docs/validation/errors_by_load_case.csv"] = table_csv(tables.case_summary(scores))
-    return pages | _blind_pages(root)
+    in_readme = {"pooled": with_version(f"{pooled}\n\n{development}", of_both)}
+    return {
+        _PAGE: _with_blocks(root / _PAGE, blocks),
+        "README.md": _with_blocks(root / "README.md", in_readme),
+        "docs/validation/accuracy_by_load_case.csv": table_csv(accuracy.error_table(errors)),
+        "docs/validation/errors_by_channel.csv": table_csv(tables.channel_summary(scores)),
+        "docs/validation/blind.csv": table_csv(accuracy.error_table(new_errors)),
+        "docs/validation/blind_conditions.csv": table_csv(tables.blind_conditions()),
+    }
 
 
-def _pooled(root: Path, scorecard: Sequence[pd.DataFrame]) -> tuple[str, str]:
-    """Return the accuracy in all load cases, and the accuracy of the peaks from the mean.
+def _peaks(scorecard: Sequence[pd.DataFrame], new: Sequence[pd.DataFrame]) -> str:
+    """Return sentences on the peaks of all load cases, measured from zero and from the mean.
 
-    `scorecard` has the arguments of `accuracy.design_errors`.
+    The arguments are those of `accuracy.design_errors` and of `accuracy.blind_errors`.
     """
-    new = [read_scores(root / BLIND / f"{name}.csv") for name in ("files", "paired", "statistics")]
-    new_errors = accuracy.blind_errors(*new)
-    errors = pd.concat([accuracy.design_errors(*scorecard), new_errors])
+    from_zero = accuracy.design_errors(*scorecard), accuracy.blind_errors(*new)
     from_mean = (
         accuracy.design_errors(*map(accuracy.from_the_mean, scorecard)),
         accuracy.blind_errors(*map(accuracy.from_the_mean, new)),
     )
-    peaks = pd.concat(from_mean)[["peak"]]
-    new_count = len(new_errors.index.unique("case"))
-    remarks = (
-        "For the peaks alone, the share from a deck is"
-        f" {accuracy.deck_shares(errors[['peak']])}. These peaks include the mean load. For"
-        f" the peak minus the mean, the share falls to {accuracy.deck_shares(peaks)}.\n\n"
-        f"Most of the load cases were used to develop fowtio, so we added {new_count} new load"
-        " cases afterwards, with random wind and waves on known floaters. In the new load cases"
-        f" alone, the share from a deck is {accuracy.deck_shares(new_errors)}. This is not quite an"
-        " independent test, because we first corrected one fault that they revealed, in the peak"
-        " load of a parked blade."
-    )
+    whole, dynamic = (accuracy.deck_shares(pd.concat(e)[["peak"]]) for e in (from_zero, from_mean))
     return (
-        f"{markdown(accuracy.pooled_table(errors))}\n\n{remarks}",
-        markdown(accuracy.pooled_table(peaks, "Peaks")),
+        f"For the peaks alone, the share from a deck is {whole}. These peaks include the mean load."
+        f" For the peak minus the mean, the share falls to {dynamic}."
     )
 
 
-def _blind_pages(root: Path) -> dict[str, str]:
-    """Return the page of the new load cases and its CSV file."""
-    parts = ("files", "paired", "statistics", "convergence")
-    files, paired, statistics, convergence = (read_scores(root / BLIND / f"{n}.csv") for n in parts)
-    errors = accuracy.blind_errors(files, paired, statistics)
-    versions = " and ".join(sorted({*files["version"], *paired["version"], *statistics["version"]}))
-    misses = markdown(accuracy.largest_misses(errors, statistics))
-    blocks = {
-        "conditions": markdown(tables.blind_conditions()),
-        "accuracy": markdown(accuracy.accuracy_table(errors)),
-        "bias": markdown(accuracy.bias_table(errors)),
-        "misses": f"{misses}\n\n{accuracy.warning_rates(errors, statistics)}",
-        "paired": tables.simulation_headline(paired),
-        "statistics": tables.simulation_headline(statistics),
-        "convergence": markdown(accuracy.convergence_table(convergence)),
-    }
-    blocks = {name: with_version(content, versions) for name, content in blocks.items()}
-    return {
-        _BLIND_PAGE: _with_blocks(root / _BLIND_PAGE, blocks),
-        "docs/validation/blind.csv": table_csv(accuracy.error_table(errors)),
-    }
+def _misses(errors: pd.DataFrame, statistics: pd.DataFrame) -> str:
+    """Return the table of the large errors, and how well the warnings name them."""
+    table = markdown(accuracy.largest_misses(errors, statistics))
+    return f"{table}\n\n{accuracy.warning_rates(errors, statistics)}"
 
 
 def _with_blocks(page: Path, blocks: dict[str, str]) -> str:

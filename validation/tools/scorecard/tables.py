@@ -142,7 +142,7 @@ def conditions(cases: Sequence[CaseScore]) -> Table:
 
 
 def blind_conditions() -> Table:
-    """List the main conditions that the seed of the blind test gives."""
+    """List the main conditions of the new load cases."""
     rows = (
         (
             f"{floater}_{row['name']}",
