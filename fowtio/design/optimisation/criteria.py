@@ -220,9 +220,6 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
         for values in _by_case(loads).values()
         if values.max() > _CRITICAL
     ]
-    if loads.members and (row := loads.criteria[CRITERIA[MEMBER_STRESS]]).case:
-        is_critical = (row.utilisation or 0.0) > _CRITICAL and not row.case.shutdown
-        governing += [row.case] if is_critical else []
     if loads.moorings and loads.moorings.anchors:  # their design tension enters the cost
         case = max(loads.moorings.anchors, key=lambda anchor: anchor.tension).case
         governing += [] if case.shutdown else [case]

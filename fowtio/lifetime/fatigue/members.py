@@ -37,6 +37,14 @@ def fatigue_life(damage: Damage, factor: float) -> float:
     return min(float(damage.life.min()) / factor, MAX_SHOWN_LIFE)
 
 
+def design_stresses(loads: LoadTable) -> np.ndarray:
+    """Return the members' extreme stresses (load cases, points) with their safety factors [Pa]."""
+    assert loads.members is not None
+    safety = np.array([[for_extremes(case).safety] for case in loads.cases])
+    # If no load case has a safety factor, all of them count without one.
+    return loads.members.largest * (safety if loads.has_design_cases else 1.0)
+
+
 def member_fatigue(
     loads: LoadTable,
     probability: np.ndarray,
@@ -68,12 +76,10 @@ def member_fatigue(
     stresses, hull = loads.members, loads.model.hull
     if stresses is None or hull is None:
         return None
-    safety = np.array([[for_extremes(case).safety] for case in loads.cases])
-    # If no load case has a safety factor, all of them count without one.
-    design_stress = stresses.largest * (safety if loads.has_design_cases else 1.0)
+    of_strength = strength_checks(hull.frame, design_stresses(loads), loads.cases, strength)
 
     checks, damages = [], []
-    for k, check in enumerate(strength_checks(hull.frame, design_stress, loads.cases, strength)):
+    for k, check in enumerate(of_strength):
         is_submerged = check.position[2] < 0
         curve = sn_curve(
             detail, "seawater" if is_submerged and environment == "air" else environment

@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.resonance import controlled_speeds
+from fowtio.lifetime.fatigue.members import design_stresses
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import stress_utilisations
 from fowtio.lifetime.load_cases import for_extremes, produces_power
@@ -19,12 +20,21 @@ from fowtio.lifetime.sections import tower_resultants
 from fowtio.lifetime.verdict.deficits import DEFICITS, Deficit
 from fowtio.results.checks.results import shutdown_speed
 from fowtio_model.catalogue import Location, definition
-from fowtio_model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT, components
+from fowtio_model.loads.resultants import (
+    BASE_MOMENT,
+    HEEL,
+    NACELLE_ACCELERATION,
+    OFFSET,
+    TOP_MOMENT,
+    components,
+)
 from fowtio_model.loads.statistics import Statistics
+from fowtio_model.mooring.channels import is_tension
 from fowtio_model.mooring.system import tension_names
 
 TOWER_STRESS, LINE_TENSION, AIR_GAP = "Tower stress", "Line tension", "Air gap"
 OVERSPEED, ROTOR_SPEED = "Overspeed", "RotSpeed"
+MEMBER_STRESS = "Member stress"
 MOTIONS = {"Offset": OFFSET, "Heel": HEEL, "Nacelle acceleration": NACELLE_ACCELERATION}
 
 
@@ -34,6 +44,8 @@ def utilisations(
     """Return the utilisation (load cases,) of each criterion of extremes that has a limit."""
     statistics, model = loads.statistics, loads.model
     found = {TOWER_STRESS: stress_utilisations(loads, settings)}
+    if loads.members is not None:
+        found[MEMBER_STRESS] = np.abs(design_stresses(loads)).max(axis=1) / settings.member_strength
     limits = settings.offset_limit, settings.heel_limit, settings.acceleration_limit
     for (name, channel), limit in zip(MOTIONS.items(), limits, strict=True):
         if limit and channel in statistics.names:
@@ -123,4 +135,29 @@ def widened(loads: LoadTable, factors: np.ndarray, deficit: Deficit) -> LoadTabl
         is_nacelle = [definition(n).location is Location.NACELLE for n in statistics.names]
         wide = np.where(is_nacelle, dynamic * np.sqrt(factors)[:, None], wide)
     above, below = wide
-    return replace(loads, statistics=replace(statistics, extreme=above, extreme_below=below))
+    widest = replace(statistics, extreme=above, extreme_below=below)
+    if loads.members is None:
+        return replace(loads, statistics=widest)
+    own = factors if all(is_affected) else np.ones_like(factors)
+    members = _widened_members(loads.members, own, _growth_of_hull_loads(statistics, widest))
+    return replace(loads, statistics=widest, members=members)
+
+
+def _growth_of_hull_loads(before: Statistics, after: Statistics) -> np.ndarray:
+    """Return the largest factor (load cases,) on the tower's base moment and the line tensions."""
+    names = [name for name in before.names if name == BASE_MOMENT or is_tension([name])]
+    old, new = (np.abs(statistics.select(names).largest) for statistics in (before, after))
+    return np.divide(new, old, out=np.ones_like(old), where=old > 0).max(axis=1, initial=1.0)
+
+
+def _widened_members(stresses: Statistics, factors: np.ndarray, growth: np.ndarray) -> Statistics:
+    """Return stresses whose dynamic parts grow by `factors`, or the whole by `growth` if more.
+
+    Tower and lines cause only a part of the largest stress, so it grows less than their loads do.
+    """
+    added = (growth[:, None] - 1) * np.abs(stresses.largest)
+    above, below = (
+        np.maximum(factors[:, None] * extreme, extreme + added)
+        for extreme in (stresses.extreme, stresses.extreme_below)
+    )
+    return replace(stresses, extreme=above, extreme_below=below)

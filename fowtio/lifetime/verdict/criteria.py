@@ -27,6 +27,7 @@ from fowtio.lifetime.verdict.advice import higher_deck, larger_by, thicker_line,
 from fowtio.lifetime.verdict.bounds import (
     AIR_GAP,
     LINE_TENSION,
+    MEMBER_STRESS,
     MOTIONS,
     OVERSPEED,
     ROTOR_SPEED,
@@ -141,9 +142,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     if study.has_tower_stress or not (study.members and study.members.tower):
         yield _bounded(study, _tower_stress(study, doubt, severe), TOP_MOMENT, BASE_MOMENT)
     if study.members is not None:
-        # The loads of the lines and of the rotor pass through the members.
-        of_members = doubt or _lower_bound(b for b in study.lower_bounds if b.extremes)
-        yield from _members(study, study.members, of_members)
+        yield from _members(study, study.members, doubt)
     yield from _walls(study)
     if study.moorings is not None:
         tension = _strength(LINE_TENSION, study.moorings.intact, of_moorings)
@@ -472,10 +471,11 @@ def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterat
     worst = max(members.checks, key=lambda c: c.stress)
     strength = study.settings.member_strength
     row = Criterion(
-        name="Member stress", unit="Pa", limit=strength, where=worst.end.label, doubt=doubt
+        name=MEMBER_STRESS, unit="Pa", limit=strength, where=worst.end.label, doubt=doubt
     )
-    row = _below(row, worst.stress, worst.case)
-    yield _advised(row, partial(larger_by, _its_wall(worst)))
+    row = _advised(_below(row, worst.stress, worst.case), partial(larger_by, _its_wall(worst)))
+    # The loads of the lines and of the rotor pass through the members.
+    yield _bounded(study, row, *study.loads.statistics.names)
 
 
 def _its_wall(check: MemberCheck) -> str:
