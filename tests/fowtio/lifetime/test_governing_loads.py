@@ -12,6 +12,7 @@ from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
+from fowtio.lifetime.verdict.bounds import at_worst
 from fowtio.lifetime.verdict.deficits import CORRECTION, DEFICITS, OPENFAST
 from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.study.line_strength import LineSpecification
@@ -185,6 +186,15 @@ def test_what_no_correction_settles_is_handed_over(storm, code, name, has_record
     assert remedy in flagged.criteria[name].advice
     assert flagged.criteria[name].for_openfast == (HS_9 if remedy == OPENFAST else None)
     assert remedy != OPENFAST or hand_over(flagged).unsettled == ("storm",)
+
+
+@pytest.mark.parametrize(("code", "load"), [("taut_line", "T[2]"), ("edgewise", "TwrBsMxyt")])
+def test_the_stress_of_a_member_may_grow_like_the_load_that_it_carries(storm, code, load):
+    loads = warned(storm, code, "storm").loads
+    worst = at_worst(replace(loads, members=loads.statistics.select([load])))
+    carried = worst.statistics.select([load]).largest
+    assert carried > loads.statistics.select([load]).largest
+    assert carried * (1 - 1e-9) <= worst.members.largest < 1.5 * carried
 
 
 def test_a_deficit_does_not_excuse_a_failure(storm):
