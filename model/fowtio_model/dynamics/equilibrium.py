@@ -15,6 +15,7 @@ from fowtio_model.dynamics.force import Force, LinearTerms
 
 MAX_STEPS = 50
 ENERGY_RTOL = 1e-19  # work of the residual over that of the largest forces; steps are below 1 µm
+_JUMP_RTOL = 1e-10  # the same ratio for steps to and fro across a jump, which are below 1 mm
 _SMALLEST_STEP = 1e-11  # m or rad
 HORIZONTAL = ("surge", "sway", "yaw")  # a body can travel far in these before a force holds it
 MAX_DRIFT_STEPS = 400  # of up to MAX_DRIFT_RADIUS; 80 water depths for a moored floater
@@ -261,6 +262,8 @@ def _newton(
 
     `load` is an additional constant force. The iteration ends when the work of the residual force
     over its step is negligible against the work Σ f² / k of the forces that balance each other.
+    A force from a table can jump slightly across the balance, which then lies at the jump. So the
+    iteration also ends when a very small work no longer falls.
 
     Raises
     ------
@@ -269,6 +272,7 @@ def _newton(
     """
     inverse_max_step = _inverse_max_step(forces, dofs)
     gross_work = np.zeros(len(position))
+    least_work = np.full(len(position), np.inf)
     for count in range(1, MAX_STEPS + 1):
         loads, stiffness = static_terms(forces, dofs, position)
         residual = loads.sum(axis=0) + load
@@ -280,13 +284,15 @@ def _newton(
         gross_work = np.maximum(gross_work, (gross_load**2 / diagonal).sum(axis=1))
         step = static_displacement(stiffness, residual, dofs)
         work = np.abs(step * residual)
+        relative_work = work.sum(axis=1) / np.where(gross_work > 0, gross_work, 1.0)
         if trace.enabled():
-            relative_work = work.sum(axis=1) / np.where(gross_work > 0, gross_work, 1.0)
             trace.iteration("mean equilibrium", count, relative_work.max(), ENERGY_RTOL)
         # Mooring lines can balance each other, so that their sum is rounding from the start.
         is_rounding = np.abs(step).max(axis=1, initial=0.0) < _SMALLEST_STEP
-        if np.all((work.sum(axis=1) <= ENERGY_RTOL * gross_work) | is_rounding):
+        is_at_jump = (least_work / 2 < relative_work) & (relative_work <= _JUMP_RTOL)
+        if np.all((relative_work <= ENERGY_RTOL) | is_rounding | is_at_jump):
             return position + step, stiffness
+        least_work = np.minimum(least_work, relative_work)
 
         # A catenary is far from linear, so no step exceeds the `max_step` of a force.
         excess = np.abs(step * inverse_max_step).max(axis=1, initial=1.0, keepdims=True)

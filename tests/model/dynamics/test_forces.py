@@ -147,3 +147,24 @@ def test_invalid_forces_are_named(force, message):
 def test_no_equilibrium_names_the_degree_of_freedom():
     with pytest.raises(NoEquilibrium, match=r"no stiffness resists the mean force in mass\.x"):
         equilibrium([ConstantMatrices("thrust", X, force=[1.0])], X)
+
+
+@dataclass(frozen=True)
+class Notch(Force):
+    """A force that jumps at x = 1, as one from a table does between two cells."""
+
+    jump: float
+    name, dofs = "notch", X
+
+    def static(self, position):
+        return np.where(position < 1, self.jump, -self.jump), np.zeros((len(position), 1, 1))
+
+    def linearise(self, position, excitation):
+        return LinearTerms()
+
+
+def test_the_equilibrium_lies_at_a_slight_jump_of_a_force():
+    spring = ConstantMatrices("spring", X, stiffness=[[K]], force=[K])
+    assert equilibrium([spring, Notch(1e-6)], X) == pytest.approx(1, abs=1e-6)
+    with pytest.raises(NoEquilibrium, match="after 50 steps"):
+        equilibrium([spring, Notch(0.1)], X)
