@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.input_names import INPUTS
+from fowtio.analysis.input_names import INPUTS, with_yaw_inertia_of
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio_model.values import element
@@ -78,7 +78,12 @@ def changed_values(model: Model) -> dict[str, str]:
         for name, gain in model.gains.items()
         if not np.array_equal(gain, as_read.gains.get(name, ()))
     }
+    # NacYIner stays with NacMass and NacCM, although the inertia about the centre then changes.
+    nacelle = replace(model.nacelle, inertia=as_read.nacelle.inertia)
+    as_in_deck = with_yaw_inertia_of(as_read.nacelle, nacelle).inertia
     for path in model.changes:
+        if path == "nacelle.inertia" and _is_close(model.nacelle.inertia, as_in_deck):
+            continue
         name = whole_inputs.get(path, path)
         value = model.value(name) if name in INPUTS else element(model, path)
         # The centre of a platform with ballast moves with PtfmMass, although PtfmCM stays.
