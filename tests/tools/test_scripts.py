@@ -148,6 +148,8 @@ SHORT_FORMS = [
         {"FLOATERS": "FLOATERS[1:2]", "CASES": "CASES[1:2]", "PLANTED": "PLANTED[:1]"}
         | {"LONG": 1200.0, "LENGTHS": (600.0,), "OPENFAST_STUDIES": ["semi_10mw/openfast.fowt"]},
     ),
+    ShortForm("hull_frame", "fowtio, rigid # #"),
+    ShortForm("moving_base", "semi_15mw, operating # # # # # # #"),
     ShortForm("hydro_loads", "oc4 radiation # – #", {"DECKS": "{'oc4': DECKS['oc4']}"}),
     ShortForm("unsteady_storms", "semi_5mw RootMxb1 # # #"),
     ShortForm("idling_storms", "spar_5mw, 44 m/s", {"STORMS": "STORMS[:1]", "DURATION": 200.0}),

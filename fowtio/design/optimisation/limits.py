@@ -141,7 +141,7 @@ def explain(stage: StageResult) -> Explanation | None:
     is_own = np.array([[owner is limit for owner in owners] for limit in limits])
     pulls = (is_own * multipliers) @ np.array(normals)  # (limits, variables)
     all_pulls = np.vstack([pulls, -gradient])
-    per_scaled = np.hypot(stage.value(objective), objective_unit(archive, objective))  # 1 / asinh′
+    per_scaled = np.hypot(stage.value(objective), objective_unit(archive, objective))  # undoes asinh
     prices = per_scaled * (is_own @ multipliers)  # of slack, in the unit of the objective
     relaxations = (
         Relaxation(

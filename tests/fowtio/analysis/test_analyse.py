@@ -99,7 +99,10 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
         for alerts in (run["alerts"], loads["alerts"], plain(results.alerts))
     ]
     serious[0].remove(("omitted_physics", "storm"))  # only `run` solves a load case twice for it
-    assert serious[0] == serious[1] == serious[2] >= {("overspeed", "rated"), ("air_gap", "storm")}
+    assert serious[0] == serious[2] >= {("overspeed", "rated"), ("air_gap", "storm")}
+    assert serious[1] == serious[0] - {("overspeed", "rated")}  # which is a criterion there
+    (overspeed,) = (row for row in loads["criteria"] if row["name"] == "Overspeed")
+    assert overspeed["utilisation"] > 1
     expected = fowtio.Settings(
         frequency_count=300, duration=10800, realisations=16, seed=7, standard_errors=True
     )
