@@ -141,7 +141,8 @@ def explain(stage: StageResult) -> Explanation | None:
     is_own = np.array([[owner is limit for owner in owners] for limit in limits])
     pulls = (is_own * multipliers) @ np.array(normals)  # (limits, variables)
     all_pulls = np.vstack([pulls, -gradient])
-    per_scaled = np.hypot(stage.value(objective), objective_unit(archive, objective))  # undoes asinh
+    # The objective is scaled by asinh, and this is the inverse of its slope.
+    per_scaled = np.hypot(stage.value(objective), objective_unit(archive, objective))
     prices = per_scaled * (is_own @ multipliers)  # of slack, in the unit of the objective
     relaxations = (
         Relaxation(
