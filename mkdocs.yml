@@ -54,13 +54,6 @@ nav:
   - Home: index.md
   - Tutorials:
       - Installation: tutorials/installation.md
-      - 1. Analyse your floater: tutorials/first_deck.md
-      - 2. Validate the model: tutorials/code_to_code.md
-      - 3. Export an FMU: tutorials/first_fmu.md
-      - The whole job in Python: tutorials/python_round.md
-      - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
-      - Your own floater: tutorials/own_floater.md
-      - A design that passes: tutorials/passing_design.md
       - Notebooks:
           - tutorials/notebooks/README.md
           - First run: tutorials/notebooks/1_first_run.md
@@ -71,40 +64,22 @@ nav:
           - Site and fatigue: tutorials/notebooks/6_site_and_fatigue.md
           - Parameter sweep: tutorials/notebooks/7_parameter_sweep.md
   - How-to guides:
-      - Separate files and linearisation: how-to/single_files.md
-      - Variants and traceable results: how-to/variants.md
-      - Validation and calibration: how-to/validate.md
-      - Driving and coupling an FMU: how-to/fmu.md
-      - Design loads and sites: how-to/load_cases.md
-      - Operation and controller tuning: how-to/power_production.md
-      - Moorings, cables and farms: how-to/moorings.md
+      - Analyse a floater: how-to/analyse.md
+      - Separate files and linearisations: how-to/single_files.md
+      - Validate and calibrate: how-to/validate.md
+      - Export an FMU: how-to/fmu.md
       - Time series and events: how-to/simulate.md
-      - New hulls: how-to/hulls.md
-      - Elastic hulls: how-to/elastic_hull.md
-      - Towers: how-to/tower_design.md
-      - Optimisation and sweeps: how-to/optimisation.md
-      - State space: how-to/state_space.md
-      - Custom forces: how-to/extending.md
+      - Work in Python: how-to/python.md
+      - Design loads: how-to/design_loads.md
+      - New floaters: how-to/new_floaters.md
   - Reference:
       - Commands: reference/commands.md
-      - Limits: reference/limits.md
-      - Glossary: reference/glossary.md
-      - Conventions: reference/conventions.md
       - Input files: reference/study_file.md
-      - Design rules for new hulls: reference/hull_design.md
-      - Channels: reference/channels.md
       - File formats: reference/formats.md
-      - Tables: reference/tables.md
-      - Inputs of a deck: reference/deck_inputs.md
-      - Coefficient files: reference/coefficient_files.md
+      - Channels and conventions: reference/channels.md
       - Alerts: reference/alerts.md
-      - Verdicts and error measures: reference/validation_measures.md
-      - Design criteria: reference/design_criteria.md
-      - Variables and checks of the FMU: reference/fmu_interface.md
-      - Optimisation methods and quantities: reference/optimisation_reference.md
-      - Bundled studies: reference/reference_studies.md
+      - Limits: reference/limits.md
       - Python interface:
-          - Overview: reference/python.md
           - Studies, models and load cases: reference/api/api_model.md
           - Analysis and results: reference/api/api_results.md
           - Validation, comparison and calibration: reference/api/api_validation.md
@@ -112,36 +87,12 @@ nav:
           - Files, linearisations and errors: reference/api/api_files.md
           - Time series, lifetime and design: reference/api/api_design.md
           - Forces and bodies: reference/api/api_forces.md
-      - Stable interfaces: reference/stability.md
-      - Upgrading: reference/upgrading.md
   - Theory:
-      - Equations of the model: theory/theory.md
-      - Aeroelastic turbine: theory/turbine.md
-      - Closed-loop operation: theory/operation.md
-      - The generic rotor: theory/generic_rotor.md
-      - Turbines with constant matrices: theory/linear_turbine.md
-      - Elastic hull: theory/hull_frame.md
-      - Hydrodynamic coefficients: theory/coefficients.md
-      - Coefficient database: theory/database.md
-      - Inside the FMU: theory/fmu_model.md
-      - Simulation, farms, calibration and trim: theory/methods.md
-      - Long-term statistics: theory/long_term.md
+      - The floater: theory/floater.md
+      - The turbine: theory/turbine.md
+      - Further methods: theory/methods.md
       - Bibliography: theory/bibliography.md
   - Validation:
-      - Accuracy against OpenFAST: validation/validation.md
-      - New load cases: validation/blind.md
-      - Hydrodynamics, moorings and hull: validation/floater_validation.md
-      - Turbine, controller and events: validation/turbine_validation.md
-      - Studies from linearisation files: validation/linearisations.md
-      - The FMU: validation/export_validation.md
-      - One input at a time: validation/differential.md
-      - Error rates of the validation: validation/error_rates.md
-      - Basin tests and HAWC2: validation/independent.md
-      - RAFT and MoorPy: validation/peers.md
-      - Source thesis: validation/source_results.md
-      - Speed: validation/speed.md
-  - Development:
-      - Architecture: development/architecture.md
-      - Recipes: development/recipes.md
-      - Tests and documentation: development/testing.md
-      - Releases: development/releases.md
+      - Accuracy and speed: validation/accuracy.md
+      - Source thesis: validation/thesis.md
+  - Development: development/development.md

@@ -1,1 +1,1 @@
-"""The tests. docs/development/testing.md describes their folders and their three tiers."""
+"""The tests. docs/development/development.md#tests describes their folders and tiers."""

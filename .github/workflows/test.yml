@@ -1,4 +1,4 @@
-# The static checks and the quick tests. `.ci/run` has the remaining ones; see docs/development/testing.md.
+# The static checks and the quick tests. `.ci/run` has the remaining ones; see docs/development/development.md#tests.
 name: test
 
 on:

@@ -1,6 +1,6 @@
 """The stresses at the ends of the members of an elastic hull.
 
-Theory: docs/theory/hull_frame.md#stresses
+Theory: docs/theory/floater.md#section-loads-and-stresses
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ from fowtio.cli.options import (
 from fowtio.report.document import Document
 
 app = typer.Typer()
-# The help leaves these options out; docs/reference/design_criteria.md describes them.
+# The help leaves these options out; docs/how-to/design_loads.md#the-design-verdict describes them.
 _NUMBER = Annotated[float | None, typer.Option(hidden=True)]
 _PAIR = Annotated[tuple[float, float] | None, typer.Option(hidden=True)]
 _TEXT = Annotated[str | None, typer.Option(hidden=True)]

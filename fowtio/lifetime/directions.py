@@ -4,7 +4,7 @@ All load cases act in a main direction, which has one mooring line upwind. Those
 repeated along every other line and between each two. These directions turn with the floater, so a
 verdict does not depend on the axes in which the floater is described.
 
-Theory: docs/reference/design_criteria.md#directions
+Theory: docs/how-to/design_loads.md#directions
 """
 
 from __future__ import annotations

@@ -21,7 +21,7 @@ EXTRAPOLATED = "1.1"
 FATIGUE, FATIGUE_PARKED = "1.2", "6.4"
 WIND_BIN = 2.0  # m/s, in which the rows of a record are reported
 SHUTDOWN_SEEDS = 6
-# A shutdown keeps the equations of the turning rotor for these; see docs/theory/fmu_model.md.
+# A shutdown keeps the equations of the turning rotor for these (docs/theory/methods.md#shutdown).
 UNKNOWN_IN_SHUTDOWN = {"PtfmYaw", "TwrBsMzt", "YawBrMzp", "RootMxb1", *NOT_FEATHERED}
 
 

@@ -5,7 +5,7 @@ frequencies would therefore hide a wrong response at the periods of real seas. T
 too, because it has the full resolution and so shows a shifted resonance. Within a band,
 neighbouring frequencies are pooled, which reduces the noise of a short record.
 
-Theory: docs/reference/validation_measures.md#raos
+Theory: docs/how-to/validate.md#raos
 """
 
 from __future__ import annotations

@@ -225,7 +225,7 @@ class ChannelComparison(ChannelErrors):
 
     The figures of `ChannelErrors` are those of the replay, or of the prediction without one.
     Errors are fractions of the reference; NaN where a figure does not apply.
-    `docs/reference/validation_measures.md` defines them.
+    `docs/how-to/validate.md#error-measures` defines them.
 
     Attributes
     ----------

@@ -7,7 +7,7 @@ Each of three estimates is too small in some cases, so the largest counts:
 - The model's own simulations of the rotor include the rare events in which the controller leaves a
   limit, which a record may lack altogether.
 
-All widths are those of `SamplingError`. Theory: docs/reference/validation_measures.md#uncertainty
+All widths are those of `SamplingError`. Theory: docs/how-to/validate.md#error-measures
 """
 
 from __future__ import annotations

@@ -25,5 +25,5 @@ Read the packages in this order:
 The other packages are needed only for elastic hulls (`hull`), records (`timeseries`), exports
 (`state_space`) and new designs (`sizing`).
 
-Theory: docs/theory/theory.md
+Theory: docs/theory/floater.md
 """

@@ -2,7 +2,7 @@
 
 Source: Przemieniecki (1968), sections 5.6 and 11.4.
 
-Theory: docs/theory/hull_frame.md#frame
+Theory: docs/theory/floater.md#frame
 """
 
 from __future__ import annotations

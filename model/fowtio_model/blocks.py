@@ -1,6 +1,6 @@
 """Linear time-invariant blocks with named signals, and their interconnection.
 
-Theory: docs/theory/fmu_model.md#exported-state-space
+Theory: docs/theory/methods.md#exported-state-space
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ OpenFAST's, at still water; x points downwind, z up. The degrees of freedom are 
 roll, pitch and yaw, then structural modes. A heading is the direction of propagation, 0 towards +x,
 counter-clockwise seen from above. At phase 0 a wave crest is at the origin.
 
-Theory: docs/reference/conventions.md
+Theory: docs/reference/channels.md#conventions
 """
 
 from __future__ import annotations

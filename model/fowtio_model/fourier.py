@@ -3,7 +3,7 @@
 A record of t samples is x = X₀/2 + Σ Re{Xₖ exp(iωₖt)}, with f = t // 2 + 1 harmonics ωₖ that
 include zero. Time and frequency are the first axis unless `axis` says otherwise.
 
-Theory: docs/theory/theory.md#discretisation
+Theory: docs/theory/floater.md#discretisation
 """
 
 from __future__ import annotations

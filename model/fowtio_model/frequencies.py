@@ -7,7 +7,7 @@ error of up to 2 / (exp(2π b / h) - 1).
 
 Source: Trefethen and Weideman (2014).
 
-Theory: docs/theory/theory.md#discretisation
+Theory: docs/theory/floater.md#discretisation
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 Time steps, frequency bands and limits of plausibility are stated at full scale. For a basin model,
 lengths are multiplied by the scale λ, and times and speeds by √λ.
 
-Theory: docs/theory/theory.md#discretisation
+Theory: docs/theory/floater.md#discretisation
 """
 
 from __future__ import annotations

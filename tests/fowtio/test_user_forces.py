@@ -1,4 +1,4 @@
-"""The examples of docs/how-to/extending.md, against the built-in drag and against closed forms."""
+"""The forces of docs/how-to/python.md, against the built-in drag and against closed forms."""
 
 import re
 from dataclasses import replace

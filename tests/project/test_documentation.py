@@ -182,7 +182,8 @@ def test_no_text_installs_fowtio_by_name():
     """fowtio is not on PyPI, so that command would install someone else's package."""
     # An address after "@" tells pip where the package is.
     by_name = re.compile(
-        r"""fowtio\[(?![\w,]+] @ )|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b(?!\[)"""
+        r"""fowtio\[(?![\w,]+] @ )"""
+        r"""|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b(?!\[)"""
     )
     folders = ("benchmarks", "docs", "fowtio", "model", "templates", "tests", "validation")
     files = [*ROOT.glob("*.md"), *(path for name in folders for path in (ROOT / name).rglob("*"))]

@@ -33,7 +33,7 @@ BODIES = {
 }
 FULL = {"DiffQTF": 12, "SumQTF": 12}
 # Three combinations in which HydroDyn 5.0 is inconsistent are left out
-# (docs/reference/coefficient_files.md).
+# (docs/reference/formats.md#hydrodynamic-coefficients).
 CASES = {
     "one_body": {"NBody": 1, "NBodyMod": 1} | FULL,
     "one_body_computed_at_the_origin": {"NBody": 1, "NBodyMod": 2} | FULL,

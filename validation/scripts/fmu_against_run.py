@@ -1,5 +1,5 @@
 """The FMU against `fowtio run`: `fmu_against_run.py [--hours N] [STUDY:CASE ...]`; see
-docs/theory/fmu_model.md.
+docs/theory/methods.md#inside-the-fmu.
 
 Each load case is exported with its sea and turbulence inside, and simulated for several hours.
 The table has the largest errors of σ and DEL beyond sampling, with the linear moorings of `run`.

@@ -1,4 +1,4 @@
-"""Exports that check themselves: `fmu_exports.py [STUDY ...]`; see docs/theory/fmu_model.md.
+"""Exports that check themselves: `fmu_exports.py [STUDY ...]`; see docs/theory/methods.md.
 
 STUDY is a study or a deck, by default every bundled one. It is exported with all inputs, parked
 and in operation. A state that none of its load cases has is given a JONSWAP sea and, in operation,

@@ -1,5 +1,5 @@
 """Error of interpolated line dynamics: `line_frequencies.py [STUDY ...]`; see
-docs/theory/theory.md.
+docs/theory/floater.md.
 
 STUDY is a study or a deck with dynamic lines. Its parked floater is solved in several seas with the
 lines interpolated from their coarse frequencies, and with the lines at all frequencies. The table

@@ -192,7 +192,7 @@ class NewStudy:
             )
         # Without a `source` of coefficients, the quick approximation is used.
         if self.source is None:
-            # The largest errors of docs/validation/floater_validation.md
+            # The largest errors of docs/validation/accuracy.md#floater-and-moorings
             error = {"barge": 26, "semi": 10, "members": 26}.get(file.kind, 3)
             scope = " on the reference hulls" if file.kind == "members" else ""
             notes.append(

@@ -3,7 +3,7 @@
 Each member gets a regular grid of panels. The union of these solids keeps the panels that no other
 member touches, and cuts the others along the intersections.
 
-Theory: docs/reference/hull_design.md#members-that-overlap
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 Where the schema and the published files differ, the files are read as WISDEM, which wrote them,
 reads them.
 
-Theory: docs/how-to/hulls.md#a-windio-file
+Theory: docs/how-to/new_floaters.md#standard-hulls-and-windio-files
 """
 
 from __future__ import annotations

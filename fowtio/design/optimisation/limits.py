@@ -4,7 +4,7 @@ At an optimum, the slopes of the objective are a sum of those of the active cons
 with factors that are not negative (the conditions of Karush, Kuhn and Tucker). Each of these
 Lagrange multipliers is the fall of the objective per slack that its limit gains.
 
-Theory: docs/reference/optimisation_reference.md#what-limits-the-optimum
+Theory: docs/how-to/new_floaters.md#what-limits-the-optimum
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ SciPy's SLSQP alone takes more estimates, because its line searches stall on the
 
 Source: Nocedal and Wright, Numerical Optimization, Springer, 2006, chapter 18 (Sℓ1QP).
 
-Theory: docs/theory/operation.md#the-search-for-gains
+Theory: docs/theory/turbine.md#the-search-for-gains
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Cheap estimates of margins, DEL and overspeed, corrected by the full analyses made so far.
 
-Theory: docs/theory/operation.md#the-search-for-gains
+Theory: docs/theory/turbine.md#the-search-for-gains
 """
 
 from __future__ import annotations

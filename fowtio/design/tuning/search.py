@@ -1,6 +1,6 @@
 """The search for gains: cheap estimates propose a controller, and a full analysis judges it.
 
-Theory: docs/theory/operation.md#the-search-for-gains
+Theory: docs/theory/turbine.md#the-search-for-gains
 """
 
 from __future__ import annotations

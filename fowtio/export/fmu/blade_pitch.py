@@ -3,7 +3,7 @@
 The runtime transforms the three pitch offsets to multi-blade coordinates, and the root moments back
 to each blade.
 
-Theory: docs/theory/fmu_model.md#individual-blade-pitch
+Theory: docs/theory/methods.md#individual-blade-pitch
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 References
 ----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+[1] The doctoral thesis from which the method comes; see docs/validation/thesis.md.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 Only a dozen load cases are solved in the further directions. The change of their damage is applied
 to the damage of all load cases in the main direction.
 
-Theory: docs/reference/design_criteria.md#directions
+Theory: docs/how-to/design_loads.md#directions
 """
 
 from __future__ import annotations

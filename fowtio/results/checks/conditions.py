@@ -184,7 +184,7 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
 def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report a yaw error above 20° of a rotor with blade elements in closed loop.
 
-    At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md).
+    At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/accuracy.md).
     """
     error = np.degrees(point.operation.yaw_error)
     if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:

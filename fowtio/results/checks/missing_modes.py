@@ -40,7 +40,7 @@ class _Mode(NamedTuple):
 
 
 # The main DELs that change if one mode is locked, in four floaters of the scorecard
-# (docs/validation/linearisations.md). The other modes change none by more than 10 %.
+# (validation/scripts/turbine_models.py modes). The other modes change none by more than 10 %.
 _MODES = {
     "tower_fa1": _Mode("the tower's first fore-aft mode", _always, ("TwrBsMyt", "NcIMUTAxs"), 0.9),
     "tower_ss1": _Mode(

@@ -106,7 +106,7 @@ def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 def _generic_rotor_in_storm(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report a generic rotor that is parked or idles in wind.
 
-    The size of the error is that of docs/validation/linearisations.md.
+    The size of the error is that of docs/validation/accuracy.md#linearisation-files.
     """
     is_generic = model.aerodynamics is not None and model.aerodynamics.is_generic
     if is_generic and point.system.linear_turbine.stalls:

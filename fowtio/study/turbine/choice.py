@@ -96,7 +96,7 @@ def why_matrices(
     """Return a clause on why the operating turbine is not the blade model; empty if it is.
 
     The blade model is the default, because it is the more accurate one
-    (docs/validation/linearisations.md). `model` has AeroDyn's blades if the study gives them.
+    (docs/validation/accuracy.md). `model` has AeroDyn's blades if the study gives them.
     `pitches` are the blade pitches of the files in wind, or NaN. `has_control` says whether a
     controller or a schedule sets rotor speed and blade pitch, and `has_table` whether there is a
     rotor performance table.

@@ -3,7 +3,7 @@
 A DOF is identified by its name. Those of the floating turbine have plain names ("surge",
 "tower_fa1"); those of further bodies begin with the name of the body ("buoy.heave").
 
-Theory: docs/reference/conventions.md
+Theory: docs/reference/channels.md#conventions
 """
 
 from __future__ import annotations

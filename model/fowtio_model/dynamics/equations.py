@@ -2,7 +2,7 @@
 
 Work arrays have the matrix axes first, (row, column, load case, frequency), for the elimination.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Static equilibrium of forces on named degrees of freedom.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

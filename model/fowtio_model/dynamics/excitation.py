@@ -1,6 +1,6 @@
 """Spectra of waves and wind that a model responds to.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

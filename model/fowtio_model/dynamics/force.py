@@ -3,7 +3,7 @@
 Axes: b load cases, n frequencies, d degrees of freedom of a force, r inputs. The inputs are the
 waves of m headings, followed by the wind inputs of `Excitation`.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ Each step solves the equations and updates the lowest stage that has not converg
 whose forces of that stage have converged keeps its coefficients, so its sequence of updates does
 not depend on the other load cases of the batch.
 
-Theory: docs/theory/theory.md#iteration
+Theory: docs/theory/floater.md#iteration
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The response of one iteration, from which forces update their linearisations.
 
-Theory: docs/theory/theory.md#iteration
+Theory: docs/theory/floater.md#iteration
 """
 
 from __future__ import annotations

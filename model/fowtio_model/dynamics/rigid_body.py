@@ -1,6 +1,6 @@
 """Rigid bodies and their sums.
 
-Theory: docs/reference/conventions.md
+Theory: docs/reference/channels.md#conventions
 """
 
 from __future__ import annotations

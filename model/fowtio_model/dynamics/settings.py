@@ -1,6 +1,6 @@
 """Numerical settings of an analysis.
 
-Theory: docs/theory/theory.md#discretisation
+Theory: docs/theory/floater.md#discretisation
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Response of any set of forces to waves and wind.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

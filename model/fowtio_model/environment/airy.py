@@ -1,6 +1,6 @@
 """Linear (Airy) waves in any depth: dispersion, group velocity and kinematics.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

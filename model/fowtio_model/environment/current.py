@@ -1,6 +1,6 @@
 """Steady current over depth, as OpenFAST's SeaState defines it.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ or yaw moment they transmit the modes k = B j - 1 and B j + 1.
 
 Source: Kristensen and Frandsen (1982); Connell (1982).
 
-Theory: docs/theory/theory.md#wind
+Theory: docs/theory/turbine.md#wind
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ m0 = Hs²/16. Headings are directions of propagation. Every spectrum with a peak
 two wave systems. Each is a generalised gamma shape x^-n exp(-(n/m) x^-m) of x = omega / peak
 frequency, normalised to unit area; n = 5, m = 4 is Pierson-Moskowitz.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 Spectra are one-sided in (m/s)²/(rad/s). The standards give them per Hz, and S(omega) =
 S(f) / (2 pi). `rotor_wind` has the wind over the rotor.
 
-Theory: docs/theory/theory.md#wind
+Theory: docs/theory/turbine.md#wind
 """
 
 from __future__ import annotations

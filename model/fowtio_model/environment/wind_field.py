@@ -2,7 +2,7 @@
 
 Source: Veers (1988).
 
-Theory: docs/theory/theory.md#wind
+Theory: docs/theory/turbine.md#wind
 """
 
 from __future__ import annotations

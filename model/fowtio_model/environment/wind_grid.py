@@ -1,6 +1,6 @@
 """The grid on which a turbulent wind field is defined, in the model and for TurbSim.
 
-Theory: docs/theory/theory.md#wind
+Theory: docs/theory/turbine.md#wind
 """
 
 from __future__ import annotations

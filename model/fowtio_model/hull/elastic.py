@@ -8,7 +8,7 @@ resultant is known does no work on a mode. It is thus distributed as mass and ad
 Source: Meirovitch and Tuzcu (2004), for mean axes; Craig and Kurdila (2006), chapter 17, for free
 modes with attachment modes.
 
-Theory: docs/theory/hull_frame.md#mean-axes-and-modes
+Theory: docs/theory/floater.md#mean-axes-and-modes
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ of a section load: by Betti's theorem, the work of any loads on it is the sectio
 cause (Müller-Breslau's principle). It jumps at its section, so it is exact in statics however the
 loads are distributed and however long the elements are.
 
-Theory: docs/theory/hull_frame.md#frame
+Theory: docs/theory/floater.md#frame
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 OpenFAST applies such a body at one node. Small bodies at the joints let it load the frame as the
 strips of `fowtio_model.hull.strips` do. Together they have the loads of the rigid hull.
 
-Theory: docs/theory/hull_frame.md#the-hull-in-openfast
+Theory: docs/theory/floater.md#elastic-hull
 """
 
 from __future__ import annotations

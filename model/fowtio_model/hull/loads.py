@@ -4,7 +4,7 @@ Rows are the six platform motions, the modes and any influence fields. Columns a
 motions and the modes. The terms among the platform motions are zero, because the rigid hull has
 them. The stiffness that a mean load gives a member is neglected, as in SubDyn.
 
-Theory: docs/theory/hull_frame.md#mean-axes-and-modes
+Theory: docs/theory/floater.md#mean-axes-and-modes
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ The local z axis runs along the beam. Side A of a box lies along x.
 
 Source: Steinboeck et al. (2013); Cowper (1966).
 
-Theory: docs/theory/hull_frame.md#frame
+Theory: docs/theory/floater.md#frame
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Nominal longitudinal stresses around the ends of steel tubes and boxes.
 
-Theory: docs/how-to/elastic_hull.md#stresses-and-fatigue
+Theory: docs/how-to/new_floaters.md#stresses-and-fatigue
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ Coefficients of potential flow have only the resultant on a rigid hull. Strip th
 flow then estimates how it is distributed over the members. What its resultant lacks acts on the
 mean axes; see `fowtio_model.hull.elastic`.
 
-Theory: docs/theory/hull_frame.md#one-potential-flow-body
+Theory: docs/theory/floater.md#where-the-loads-act
 """
 
 from __future__ import annotations

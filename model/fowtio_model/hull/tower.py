@@ -1,6 +1,6 @@
 """A tower that is a part of the beam frame, so that the turbine's own tower is only its top.
 
-Theory: docs/reference/deck_inputs.md
+Theory: docs/reference/formats.md#inputs-of-a-deck
 """
 
 from __future__ import annotations

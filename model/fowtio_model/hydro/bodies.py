@@ -1,6 +1,6 @@
 """Several potential-flow bodies, each with its own point and axes, as one rigid body.
 
-Theory: docs/reference/coefficient_files.md#potential-flow-in-hydrodyn
+Theory: docs/reference/formats.md#potential-flow-in-hydrodyn
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Measures of the passivity and consistency of hydrodynamic coefficients.
 
-Theory: docs/reference/coefficient_files.md
+Theory: docs/reference/formats.md#hydrodynamic-coefficients
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Linear hydrodynamic coefficients of one body: interpolation and refinement.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

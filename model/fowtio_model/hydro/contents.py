@@ -1,6 +1,6 @@
 """What a file of hydrodynamic coefficients says about the run that made it.
 
-Theory: docs/reference/coefficient_files.md#every-term-is-counted-once
+Theory: docs/reference/formats.md#every-term-is-counted-once
 """
 
 from __future__ import annotations

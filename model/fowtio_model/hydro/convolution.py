@@ -7,7 +7,7 @@ Kramers-Kronig relations and the kernel is long enough.
 
 Source: Ogilvie (1964).
 
-Theory: docs/theory/coefficients.md#consistency-of-added-mass-and-damping
+Theory: docs/theory/floater.md#consistency-of-added-mass-and-damping
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ The scaled frequency s follows from omega sqrt(radius / g) = s + stretch s² (di
 on all hulls. With it the resonances between the columns, whose frequencies rise with the diameter,
 are at equal s too.
 
-Theory: docs/theory/database.md#interpolation
+Theory: docs/theory/floater.md#coefficient-database
 """
 
 from __future__ import annotations

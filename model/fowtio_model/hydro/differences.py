@@ -1,6 +1,6 @@
 """The differences between two sets of hydrodynamic coefficients about the same point.
 
-Theory: docs/reference/coefficient_files.md#comparison
+Theory: docs/reference/formats.md#comparison
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Independent values of the hydrostatic stiffness and the RAOs, against which a file is checked.
 
-Theory: docs/reference/coefficient_files.md#hydrostatic-stiffness
+Theory: docs/reference/formats.md#every-term-is-counted-once
 """
 
 from __future__ import annotations

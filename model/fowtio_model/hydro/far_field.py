@@ -1,6 +1,6 @@
 """Radiation damping (Haskind's relation) and mean drift from the far field of a body.
 
-Theory: docs/theory/coefficients.md#boundary-element-method
+Theory: docs/theory/floater.md#boundary-element-method
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Potential flow as forces: radiation, and wave excitation of first and second order.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ The force on a hull of radius R is periodic in the heading, and its harmonics de
 k R + 1. Equally spaced headings of a full turn are therefore interpolated by a Fourier series,
 which resolves them at steps below 180° / (k R + 1). Other headings are joined by a spline.
 
-Theory: docs/reference/coefficient_files.md#headings
+Theory: docs/reference/formats.md#headings
 """
 
 from __future__ import annotations

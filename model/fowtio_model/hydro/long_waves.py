@@ -8,7 +8,7 @@ waves towards each other.
 
 Source: Newman (1977), sections 4.14 and 6.18; MacCamy and Fuchs (1954).
 
-Theory: docs/theory/coefficients.md#long-wave-approximation
+Theory: docs/theory/floater.md#long-wave-approximation
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ Source: Rainey (1989), for forces on slender members from the energy of the wate
 MacCamy and Fuchs (1954); Longuet-Higgins and Stewart (1962), for long waves that travel with the
 groups.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

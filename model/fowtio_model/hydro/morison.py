@@ -1,6 +1,6 @@
 """Added mass and wave force of members outside the potential flow; `strip` builds them.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

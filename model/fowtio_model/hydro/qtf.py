@@ -4,7 +4,7 @@ Two waves of complex amplitudes a and b, frequencies ω and ω' and one heading 
 Re{T(ω, ω') a b* exp(i(ω - ω')t)} on the platform, and again with both exchanged; at the sum of the
 frequencies b and ω + ω' take the place of b* and ω - ω'.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

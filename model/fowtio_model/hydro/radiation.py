@@ -5,7 +5,7 @@ last, as everywhere in the model (`radiation_at`); all integrals over it are exa
 
 Source: Cummins (1962); Ogilvie (1964).
 
-Theory: docs/theory/coefficients.md#consistency-of-added-mass-and-damping
+Theory: docs/theory/floater.md#consistency-of-added-mass-and-damping
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ Values are replaced only if they are missing or violate a property of potential 
 (negative damping), reciprocity (asymmetry) or causality (a spike without the flanks of a
 resonance). Faults that extend over many frequencies are left to the checks.
 
-Theory: docs/reference/coefficient_files.md#repairs
+Theory: docs/reference/formats.md#repairs
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Sizes with which the coefficients of the platform's motions are compared.
 
-Theory: docs/reference/coefficient_files.md
+Theory: docs/reference/formats.md#hydrodynamic-coefficients
 """
 
 from __future__ import annotations

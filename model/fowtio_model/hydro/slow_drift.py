@@ -6,7 +6,7 @@ they are 4 ∫ S(ω) S(μ - ω) T(ω, μ - ω) T*(ω, μ - ω) dω.
 
 Source: Pinkster (1980).
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

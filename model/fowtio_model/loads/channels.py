@@ -1,6 +1,6 @@
 """Linear output channels: motions, the channels of the turbine and mooring tensions.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 For jointly Gaussian channels, E[y | x] = μ_y + cov(x, y) / var(x) · (x − μ_x). The periodic loads
 of a rotor are not Gaussian. They enter with the probability of each azimuth at the extreme.
 
-Theory: docs/theory/theory.md#contemporaneous-loads
+Theory: docs/theory/floater.md#contemporaneous-loads
 """
 
 from __future__ import annotations

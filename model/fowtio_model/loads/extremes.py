@@ -6,7 +6,7 @@ below x with the probability exp(-νT exp(-(x - μ)² / 2σ²)).
 
 Source: Naess and Moan (2012), chapter 10; Davenport (1964); Source thesis.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

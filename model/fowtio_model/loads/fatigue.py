@@ -4,7 +4,7 @@ All spectral methods give the stress range of a cycle as a mixture of Weibull di
 (Rayleigh has the shape 2, exponential the shape 1), so that one set of formulas in gamma functions
 gives the damage. Moments are those of the one-sided spectrum in Hz.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ It is a transformed Gaussian process, whose extremes are the transformed extreme
 
 Source: Rychlik et al. (1997).
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

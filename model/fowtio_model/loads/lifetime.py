@@ -1,6 +1,6 @@
 """Spectral moments of the loads of many load cases, and fatigue over a life of them.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

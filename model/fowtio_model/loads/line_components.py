@@ -3,7 +3,7 @@
 Source: MoorPy, version 1.3, for R4 chain, spiral strand and fibre ropes; OrcaFlex manual,
 "Rope/wire: properties", for six-strand wire rope with a wire core; DNV-OS-E301, for fatigue.
 
-Theory: docs/how-to/load_cases.md#strength-of-the-lines
+Theory: docs/how-to/design_loads.md#strength-of-the-lines
 """
 
 from __future__ import annotations

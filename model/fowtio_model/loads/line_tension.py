@@ -3,7 +3,7 @@
 The "drives" of a line are the six platform motions, followed by the waves of each heading. Lines
 are solved per unit of each drive at their own frequencies, the `grid`, and then interpolated.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

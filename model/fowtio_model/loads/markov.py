@@ -11,7 +11,7 @@ the variance. All ranges are finally scaled to the DEL of the load case.
 
 Source: Dirlik (1985); Benasciutti and Tovo (2005), for the variance of the means.
 
-Theory: docs/reference/design_criteria.md#markov-matrices
+Theory: docs/how-to/design_loads.md#lifetime-dels-and-markov-matrices
 """
 
 from __future__ import annotations

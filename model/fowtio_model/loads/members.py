@@ -6,7 +6,7 @@ The loads of the turbine need not be known: they are what the equations of the m
 
 Source: Craig and Kurdila (2006), section 11.4.
 
-Theory: docs/theory/hull_frame.md#section-loads
+Theory: docs/theory/floater.md#section-loads-and-stresses
 """
 
 from __future__ import annotations

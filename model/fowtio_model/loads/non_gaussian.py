@@ -6,7 +6,7 @@ drift are such z; so are the motions that a tension depends on by its first and 
 
 Source: Naess (1985); Winterstein et al. (1994), for the Hermite model of extremes.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Periodic loads of a turning rotor, and what they add to the extremes of a random load.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

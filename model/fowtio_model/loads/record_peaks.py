@@ -6,7 +6,7 @@ the probability that it carries the slow part across a level. No distribution is
 
 Source: Rice (1945); Naess and Moan (2012), chapter 10.
 
-Theory: docs/theory/operation.md#peaks
+Theory: docs/theory/turbine.md#peaks
 """
 
 from dataclasses import dataclass, replace

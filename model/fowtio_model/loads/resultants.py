@@ -8,7 +8,7 @@ The extreme of a vector is the expected maximum of the projection in the worst d
 lower bound of the expected maximum of the magnitude, and close to it when the mean or one direction
 of the response dominates.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ of their sampling error cancels (control variates with common random numbers).
 
 Source: Pintelon and Schoukens (2012), chapter 3 (best linear approximation).
 
-Theory: docs/theory/operation.md#the-search-for-gains
+Theory: docs/theory/turbine.md#the-search-for-gains
 """
 
 from __future__ import annotations

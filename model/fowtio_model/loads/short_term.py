@@ -1,6 +1,6 @@
 """Short-term distributions by a few smooth parameters, which can be interpolated.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

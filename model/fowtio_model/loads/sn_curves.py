@@ -1,6 +1,6 @@
 """S-N curves of welds and moorings, and what thickness and misalignment do to them.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 The damage enters the rainflow DEL through the single-moment method. The upcrossings enter the
 extremes as the kurtosis that gives the same peak.
 
-Theory: docs/theory/operation.md#distribution-of-the-rotor-speed
+Theory: docs/theory/turbine.md#distribution-of-the-rotor-speed
 """
 
 from __future__ import annotations

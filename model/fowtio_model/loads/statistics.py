@@ -1,6 +1,6 @@
 """Statistics of channels: mean, standard deviation, damage-equivalent load (DEL) and extremes.
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ length of the record follows the upcrossing rate, so the result does not depend 
 
 Source: Larsen and Lutes (1991).
 
-Theory: docs/theory/theory.md#statistics
+Theory: docs/theory/floater.md#statistics
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 A force acts on the tower if it loads a tower mode. Its six platform components are then the whole
 load, and the line of action of their horizontal part gives its height.
 
-Theory: docs/how-to/extending.md#forces-on-the-tower
+Theory: docs/how-to/python.md#forces-on-the-tower
 """
 
 from __future__ import annotations

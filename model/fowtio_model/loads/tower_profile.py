@@ -4,7 +4,7 @@ Under a uniform load per length, the bending moment is a parabola over the heigh
 a quartic. The squares of statistics are therefore interpolated by the polynomial through five
 sections.
 
-Theory: docs/reference/design_criteria.md#the-tower
+Theory: docs/how-to/design_loads.md#the-tower
 """
 
 from __future__ import annotations

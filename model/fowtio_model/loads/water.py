@@ -6,7 +6,7 @@ its own displaced reference point.
 
 Source: HydroDyn manual, section on output channels.
 
-Theory: docs/theory/theory.md#hydrodynamic-loads
+Theory: docs/theory/floater.md#hydrodynamic-loads
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ The flexibility is (dx/dh, dx/dv, dz/dh, dz/dv). A line is in one of these condi
 Source: Jonkman (2007), section 2.7; Irvine (1981), for suspended lines and the starting values of
 taut lines.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The tensions at both ends of the mooring lines as channels.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Dynamic mooring lines on a platform: what drives them, and what their ends exert.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ moorings is zero at zero frequency.
 Where drag governs the tension, its amplitude grows faster than that of the sea. It is taken as a
 power of it, from a second solution in a higher sea; see `nonlinear_variance_factor`.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ grows as H^(3/2), and so does the static stiffness, whose instantaneous value th
 Where the shape changes much, as in shallow water, that scaling fails. The tensions of such a leg
 come from `fowtio_model.mooring.lumped_mass` instead.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Inertia and drag of mooring lines as a force, in addition to the quasi-static moorings.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ across it.
 
 Source: Craig and Bampton (1968), for shapes that ends impose, and shapes with fixed ends.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ includes bending, clamped ends and the current.
 
 Source: Hall et al. (2021), for the forces on the nodes.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

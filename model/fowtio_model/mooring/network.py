@@ -4,7 +4,7 @@ Lines join points that are fixed to the seabed, fixed to a floater ("vessel") or
 Their order and direction are arbitrary. Connect points carry clump weights and buoys, and several
 of them can form a rigid body.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

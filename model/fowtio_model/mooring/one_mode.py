@@ -3,7 +3,7 @@
 The mode is the change of the static shape when the fairlead moves against the pull of the leg. Its
 mass and its quadratic drag resist that change, and the elasticity of the lines takes up the rest.
 
-Theory: docs/theory/fmu_model.md#line-failure
+Theory: docs/theory/methods.md#line-failure
 """
 
 from __future__ import annotations

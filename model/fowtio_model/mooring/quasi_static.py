@@ -5,7 +5,7 @@ with three Gauss-Hermite points along each principal axis of the motion.
 
 Source: Roberts and Spanos (1990), chapter 5.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Axial behaviour of fibre ropes: tension-strain curves and viscoelasticity.
 
-Theory: docs/how-to/moorings.md#ropes
+Theory: docs/how-to/analyse.md#ropes
 """
 
 from __future__ import annotations

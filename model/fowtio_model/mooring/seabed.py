@@ -5,7 +5,7 @@ straight part and of a hanging part at either end, which leaves the seabed tange
 
 Source: Batista and Perkovič (2022), for one hanging part.
 
-Theory: docs/how-to/moorings.md#seabed-and-current
+Theory: docs/how-to/analyse.md#seabed-and-current
 """
 
 from __future__ import annotations

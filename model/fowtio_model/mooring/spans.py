@@ -4,7 +4,7 @@ A line with a strain curve is solved with the straight line that fits the curve 
 seabed under a line is straight between the depths at its ends. The drag of a current changes the
 end forces to first order; it is the drag on the line's shape in still water.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

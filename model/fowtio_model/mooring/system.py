@@ -12,7 +12,7 @@ Stiffness and tension gradients are exact derivatives by these coordinates. At a
 stiffness is not symmetric, with or without friction: a moment about fixed axes is not conjugate to
 a rotation vector.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 On tendons, the tensions of waves times the slow offset excite the natural mode of yaw.
 
-Theory: docs/theory/theory.md#moorings
+Theory: docs/theory/floater.md#moorings
 """
 
 from __future__ import annotations

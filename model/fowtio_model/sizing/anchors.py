@@ -5,7 +5,7 @@ takes uplift, a drag anchor does not.
 
 Source: Source thesis, which the comments call [1].
 
-Theory: docs/reference/hull_design.md#cost-and-anchors
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

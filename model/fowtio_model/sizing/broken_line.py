@@ -1,6 +1,6 @@
 """Moorings with a broken line: what remains, and where the floater comes to rest.
 
-Theory: docs/how-to/load_cases.md#a-broken-line
+Theory: docs/how-to/design_loads.md#a-broken-line
 """
 
 from __future__ import annotations

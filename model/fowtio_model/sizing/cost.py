@@ -5,7 +5,7 @@ plates are joined by welds as wide as the plates are thick.
 
 Source: Source thesis, section 8.3.1 (the comments call it [1]).
 
-Theory: docs/reference/hull_design.md#cost-and-anchors
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Energy yield of a turbine on a heeling floater, and the levelised cost of energy.
 
-Theory: docs/reference/optimisation_reference.md#quantities
+Theory: docs/how-to/new_floaters.md#quantities
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ Lengths are in metres. The first fairlead, and the first offset column, lie upwi
 
 Source: Source thesis.
 
-Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
+Theory: docs/how-to/new_floaters.md#standard-hulls-and-windio-files
 """
 
 from __future__ import annotations

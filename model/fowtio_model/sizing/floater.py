@@ -1,6 +1,6 @@
 """A hull on its moorings, ballasted to its draft under a turbine.
 
-Theory: docs/reference/hull_design.md
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

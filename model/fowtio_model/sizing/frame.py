@@ -3,7 +3,7 @@
 A member is a beam wherever its axis lies outside the members that have precedence. Rigid links
 cross the zones in which members meet, so a beam ends at the face of the member that carries it.
 
-Theory: docs/theory/hull_frame.md#the-frame-of-a-hull-file
+Theory: docs/theory/floater.md#frame
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ The masses are shared among the joints of their member. A last affine correction
 exactly the mass, the centre and the inertia of the rigid platform (Olkin and Pukelsheim, Linear
 Algebra and its Applications 48, 1982, 257-263).
 
-Theory: docs/theory/hull_frame.md#the-frame-of-a-hull-file
+Theory: docs/theory/floater.md#frame
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ The origin lies at still water. The properties of a `Hull` are closed forms, so 
 overlap, except for holes. Those of a `fowtio_model.sizing.joined_hull.JoinedHull` may.
 `fowtio_model.hydro.strip.shape` defines the "moments" of a body.
 
-Theory: docs/reference/hull_design.md
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

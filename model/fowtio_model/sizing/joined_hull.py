@@ -4,7 +4,7 @@ Where members overlap, the space belongs to the one with precedence: upright mem
 others, and those with a larger section before smaller ones. The wall of that member is continuous,
 and the other one ends on it.
 
-Theory: docs/reference/hull_design.md#members-that-overlap
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Source: Source thesis.
 
-Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
+Theory: docs/how-to/new_floaters.md#standard-hulls-and-windio-files
 """
 
 from __future__ import annotations

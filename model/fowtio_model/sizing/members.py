@@ -2,7 +2,7 @@
 
 Positions along a member are fractions of its length from the first joint.
 
-Theory: docs/reference/hull_design.md#members-that-overlap
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

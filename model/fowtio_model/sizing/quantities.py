@@ -4,7 +4,7 @@ They need increasing effort: the floater at rest, its response in one load case,
 all load cases of a lifetime. Surge, pitch, nacelle acceleration and tower moment are resultants
 (`fowtio_model.loads.resultants`). Tensions are the maximum over all lines.
 
-Theory: docs/reference/optimisation_reference.md#quantities
+Theory: docs/how-to/new_floaters.md#quantities
 """
 
 from __future__ import annotations

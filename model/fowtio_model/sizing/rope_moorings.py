@@ -7,7 +7,7 @@ starts; they are not sized for fatigue.
 Source: MoorPy, version 1.3, for the stiffness of polyester over its MBL;
 Floating Wind Array Design, for the damping, in proportion to the MBL.
 
-Theory: docs/reference/hull_design.md
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Only hulls need the library, so it is imported where it is used.
 
-Theory: docs/reference/hull_design.md#members-that-overlap
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The grid of designs that a study searches.
 
-Theory: docs/reference/optimisation_reference.md#methods
+Theory: docs/how-to/new_floaters.md#methods
 """
 
 from __future__ import annotations

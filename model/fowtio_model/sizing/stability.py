@@ -2,7 +2,7 @@
 
 Source: IMO MODU Code, sections 3.2 and 3.3.1; IMO Intact Stability Code, part B, 3.1.
 
-Theory: docs/reference/design_criteria.md#intact-stability
+Theory: docs/how-to/design_loads.md#intact-stability
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ Source: DNV-OS-E302; DNV-OS-E301, both for MBL, mass and stiffness of R4 studles
 version 1.2, for those of spiral strand; API RP 2SK, for the safety factor of intact lines under
 dynamic loads.
 
-Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
+Theory: docs/how-to/new_floaters.md#standard-hulls-and-windio-files
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ runs to the low side when the hull heels, which reduces the stability.
 
 Source: IMO Intact Stability Code, part B, section 3.1.
 
-Theory: docs/reference/hull_design.md#ballast-tanks
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

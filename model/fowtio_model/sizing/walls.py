@@ -2,7 +2,7 @@
 
 It is an estimate for concept design. All of its values are our assumptions.
 
-Theory: docs/reference/hull_design.md#walls-against-water-pressure
+Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The cyclic blade pitch as an input of the linear equations, and the moments that it controls.
 
-Theory: docs/theory/fmu_model.md#individual-blade-pitch
+Theory: docs/theory/methods.md#individual-blade-pitch
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ poles for them by orthogonal matching pursuit.
 
 Source: Pati et al. (1993).
 
-Theory: docs/theory/fmu_model.md#wave-excitation
+Theory: docs/theory/methods.md#wave-excitation
 """
 
 from __future__ import annotations

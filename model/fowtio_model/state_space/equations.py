@@ -3,7 +3,7 @@
 A load vector holds the forces on the degrees of freedom, and then the direct terms of the channels.
 In the shapes of this package, "loads" is thus dofs + channels.
 
-Theory: docs/theory/fmu_model.md#frequency-dependent-forces
+Theory: docs/theory/methods.md#frequency-dependent-forces
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ discards.
 
 Source: Falnes (1995).
 
-Theory: docs/theory/fmu_model.md#wave-excitation
+Theory: docs/theory/methods.md#wave-excitation
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ matters in heave, where the potential-flow force almost cancels. All operating p
 filter and one table of wave loads. These give the exciting drag as six further loads, and each
 point adds a multiple of them to the platform forces.
 
-Theory: docs/theory/fmu_model.md#drag-of-the-hull
+Theory: docs/theory/methods.md#drag-of-the-hull
 """
 
 from __future__ import annotations

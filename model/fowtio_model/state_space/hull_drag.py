@@ -16,7 +16,7 @@ the factor max(0, 1 - L² / |w|²), where L is `COVERED` times σ of w. Both b²
 part of the waves and a part of the turbulence, which grow with the squares of their sizes.
 templates/fmu/drag.h evaluates the force.
 
-Theory: docs/theory/fmu_model.md#drag-of-the-hull
+Theory: docs/theory/methods.md#drag-of-the-hull
 """
 
 from __future__ import annotations

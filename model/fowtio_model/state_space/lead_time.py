@@ -7,7 +7,7 @@ filter with fixed poles.
 
 Source: Wiener (1949).
 
-Theory: docs/theory/fmu_model.md#wave-excitation
+Theory: docs/theory/methods.md#wave-excitation
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ holds for any combination of failures. Each table has polar coordinates about th
 covers the drift to any new equilibrium, and still resolves the centimetres in which a tendon
 becomes taut.
 
-Theory: docs/theory/fmu_model.md#line-failure
+Theory: docs/theory/methods.md#line-failure
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 With quadratic drag, the amplitude of the dynamic tension grows faster than that of the motion.
 
-Theory: docs/theory/fmu_model.md#nonlinear-parts
+Theory: docs/theory/methods.md#moorings-in-the-fmu
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ with respect to heave, roll, pitch and yaw, and the curvature in yaw. These carr
 tension-leg platform and the growth of the yaw stiffness. A simulation adds the difference between
 the table and the linearised moorings to its state space.
 
-Theory: docs/theory/fmu_model.md#moorings
+Theory: docs/theory/methods.md#moorings-in-the-fmu
 """
 
 from __future__ import annotations

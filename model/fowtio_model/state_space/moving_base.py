@@ -1,6 +1,6 @@
 """The turbine on a base whose motion is prescribed, and the loads that it exerts on the hull.
 
-Theory: docs/theory/fmu_model.md#moving-base
+Theory: docs/theory/methods.md#moving-base
 """
 
 from __future__ import annotations

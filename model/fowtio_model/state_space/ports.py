@@ -1,6 +1,6 @@
 """The inputs and outputs of a floating turbine for co-simulation, about an operating point.
 
-Theory: docs/theory/fmu_model.md
+Theory: docs/theory/methods.md#inside-the-fmu
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ response is real. The responses approach the constant as s^-2.
 
 Source: Gustavsen and Semlyen (1999); Gustavsen (2006); Deschrijver et al. (2008).
 
-Theory: docs/theory/fmu_model.md#frequency-dependent-forces
+Theory: docs/theory/methods.md#frequency-dependent-forces
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The reduction of linear equations to a state space, for `fowtio.state_space` and the FMU.
 
-Theory: docs/theory/fmu_model.md#frequency-dependent-forces
+Theory: docs/theory/methods.md#frequency-dependent-forces
 """
 
 from __future__ import annotations

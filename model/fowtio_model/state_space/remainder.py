@@ -4,7 +4,7 @@ These are dynamic mooring lines, third-order and filtered drag, forces added by 
 aerodynamics, and the best linear approximation of a rotor in turbulence. Each input gets the fewest
 poles with which the error changes no response by more than a tolerance.
 
-Theory: docs/theory/fmu_model.md#frequency-dependent-forces
+Theory: docs/theory/methods.md#frequency-dependent-forces
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Numbers without the digits that change no output, so that the file of an FMU compresses well.
 
-Theory: docs/theory/fmu_model.md#stored-digits
+Theory: docs/theory/methods.md#stored-digits
 """
 
 from __future__ import annotations

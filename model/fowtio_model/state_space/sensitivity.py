@@ -4,7 +4,7 @@ A state space is to have the responses of the frequency-domain model, between th
 hydrodynamic data too. The fits of radiation and wave force are therefore evaluated by the
 responses.
 
-Theory: docs/theory/fmu_model.md#radiation
+Theory: docs/theory/methods.md#radiation
 """
 
 from __future__ import annotations

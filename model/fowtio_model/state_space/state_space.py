@@ -1,6 +1,6 @@
 """A state space about an operating point, its modal form and its balanced reduction.
 
-Theory: docs/theory/fmu_model.md
+Theory: docs/theory/methods.md#inside-the-fmu
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ real and imaginary parts of z are fitted as outputs of the wave filter, like the
 Source: Bredmose and Pegalajar-Jurado (2021), for the decomposition of a QTF into products of linear
 filters.
 
-Theory: docs/theory/fmu_model.md#slow-drift-in-supplied-waves
+Theory: docs/theory/methods.md#slow-drift-in-supplied-waves
 """
 
 from __future__ import annotations

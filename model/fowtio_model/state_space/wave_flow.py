@@ -4,7 +4,7 @@ A wave filter remembers the elevation around the present time. The water velocit
 that elevation, as the wave forces are, so they are fitted as further outputs of the same states.
 So is the linearised drag in the wave forces, which Morison's drag of the actual flow replaces.
 
-Theory: docs/theory/fmu_model.md#drag-of-the-hull
+Theory: docs/theory/methods.md#drag-of-the-hull
 """
 
 from __future__ import annotations

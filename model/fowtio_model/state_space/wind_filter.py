@@ -3,7 +3,7 @@
 The rotor averages eddies that are smaller than itself. The filter gives the wind at the hub the
 amplitudes of that average; its phase is that of a causal filter, so the average comes later.
 
-Theory: docs/theory/fmu_model.md#wind-speed
+Theory: docs/theory/methods.md#wind-speed
 """
 
 from __future__ import annotations

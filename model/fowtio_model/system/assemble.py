@@ -1,6 +1,6 @@
 """Assembly: parts to the frequency-domain model, its mean offset and its natural modes.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

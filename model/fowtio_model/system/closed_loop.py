@@ -3,7 +3,7 @@
 In each pass the rotor is simulated in the wind and in the nacelle motion of the previous pass. Its
 best linear approximation and the spectrum of the residual go back into the equations of motion.
 
-Theory: docs/theory/operation.md#coupling-with-the-floater
+Theory: docs/theory/turbine.md#coupling-with-the-floater
 """
 
 from __future__ import annotations

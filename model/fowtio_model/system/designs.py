@@ -3,7 +3,7 @@
 The designs share the degrees of freedom, the water, the layout of the moorings and the frequency
 grid. Each gives the result that it gives alone.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

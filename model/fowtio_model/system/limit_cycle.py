@@ -1,6 +1,6 @@
 """Self-excited motions: modes that gain energy grow until quadratic drag takes it out again.
 
-Theory: docs/theory/operation.md#poles-margins-and-tuning
+Theory: docs/theory/turbine.md#poles-margins-and-tuning
 """
 
 from __future__ import annotations

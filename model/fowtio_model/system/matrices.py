@@ -1,6 +1,6 @@
 """The constant matrices of an operating point, as they are shown and exported.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

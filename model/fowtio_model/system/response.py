@@ -1,6 +1,6 @@
 """The forces on a floating turbine at an operating point, and its response to waves and wind.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ nacelle motion remain closed, so a factor on the loop gain is a factor on the PI
 
 Source: Åström and Murray (2008), chapter 9.
 
-Theory: docs/theory/operation.md#poles-margins-and-tuning
+Theory: docs/theory/turbine.md#poles-margins-and-tuning
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ grows as π S t / (2 m k). The mean over a time T equals the stationary variance
 the damping c = 2 m / T. Surge, sway and yaw need this limit, because their variance changes the
 mooring stiffness and thereby their own natural frequency.
 
-Theory: docs/theory/theory.md#discretisation
+Theory: docs/theory/floater.md#discretisation
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ A motion with the damping b₁ v + b₂ |v| v has, while it decays slowly, the e
 
 Source: Faltinsen (1990), chapter 7.
 
-Theory: docs/reference/validation_measures.md
+Theory: docs/how-to/validate.md#error-measures
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """A recorded position as a smooth motion: its velocity, its acceleration and its past.
 
-Theory: docs/theory/fmu_model.md#moving-base
+Theory: docs/theory/methods.md#moving-base
 """
 
 from __future__ import annotations

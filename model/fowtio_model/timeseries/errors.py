@@ -1,6 +1,6 @@
 """Error measures for a model and a reference.
 
-Theory: docs/reference/validation_measures.md#definitions
+Theory: docs/how-to/validate.md#error-measures
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Source: Ramachandran et al. (2013); Bendat and Piersol (2010), chapters 6, 9 and 11.5.
 
-Theory: docs/reference/validation_measures.md#raos
+Theory: docs/how-to/validate.md#raos
 """
 
 from __future__ import annotations

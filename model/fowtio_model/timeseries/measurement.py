@@ -1,6 +1,6 @@
 """Processing of measured signals: resampling, sensor and probe positions, the wave spectrum.
 
-Theory: docs/reference/validation_measures.md
+Theory: docs/how-to/validate.md#error-measures
 """
 
 from __future__ import annotations

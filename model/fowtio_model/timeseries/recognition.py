@@ -1,6 +1,6 @@
 """What kind of waves and wind a record contains.
 
-Theory: docs/reference/validation_measures.md#conditions
+Theory: docs/how-to/validate.md#check-the-conditions
 """
 
 from __future__ import annotations

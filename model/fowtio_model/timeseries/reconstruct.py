@@ -1,6 +1,6 @@
 """Time histories of a linear model in the waves of a record.
 
-Theory: docs/reference/validation_measures.md#prediction-and-replay
+Theory: docs/how-to/validate.md#prediction-and-replay
 """
 
 from __future__ import annotations

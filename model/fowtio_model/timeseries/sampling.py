@@ -5,7 +5,7 @@ The method of batch means has more degrees of freedom.
 
 Source: Law (2015), section 9.5.
 
-Theory: docs/reference/validation_measures.md
+Theory: docs/how-to/validate.md#error-measures
 """
 
 from __future__ import annotations

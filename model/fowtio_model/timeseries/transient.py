@@ -1,6 +1,6 @@
 """What remains in a record of the state in which it started.
 
-Theory: docs/reference/validation_measures.md#initial-state
+Theory: docs/how-to/validate.md#error-measures
 """
 
 from __future__ import annotations

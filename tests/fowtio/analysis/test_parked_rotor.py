@@ -60,7 +60,7 @@ def edgewise_peak_factors(folder, floater):
     return deviations / found.std, list(expected / simulated["std_openfast"])
 
 
-KNOWN_ERROR = pytest.mark.xfail(strict=True, reason="see Known errors in validation.md")
+KNOWN_ERROR = pytest.mark.xfail(strict=True, reason="see docs/reference/limits.md")
 
 
 @pytest.mark.parametrize("floater", ["spar_5mw", pytest.param("semi_22mw", marks=KNOWN_ERROR)])

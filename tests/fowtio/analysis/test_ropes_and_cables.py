@@ -150,8 +150,7 @@ def test_tensions_against_moordyn(name):
     ],
 )
 def test_cables_against_moordyn(name):
-    """Tension at the hang-off, and the largest curvature; floater_validation.md lists the
-    misses."""
+    """Tension at the hang-off, and the largest curvature. The manual lists the misses."""
     errors = compare.errors(name)
     assert abs(errors["mean"][-1]) < 0.01
     assert abs(errors["σ"][-1]) < 0.05

@@ -25,7 +25,7 @@ def operating():
 
 
 def assert_follows_record(series, name, channels=None):
-    """Compare ranges and first values with a record that turbine_validation.md lists."""
+    """Compare ranges and first values with a record of OpenFAST."""
     record = fowtio.read_timeseries(events.FOLDER / f"{name}.outb")
     for channel in channels or record.names:
         simulated = np.interp(record.time, series.time, series.channel(channel))

@@ -1,6 +1,6 @@
 """The simulation of an FMU on a moving base in a prescribed motion.
 
-Theory: docs/theory/fmu_model.md#motions-from-a-record
+Theory: docs/theory/methods.md#moving-base
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """What takes the place of a wind speed or a wave period that a record lacks.
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ maximum likelihood, and the method of the source thesis.
 
 Source: Source thesis.
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 Wind speeds are those at hub height; the distribution may hold them at another height, `to_hub` is
 the factor between the two.
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ Contours by direct sampling leave that probability beyond every tangent.
 
 Source: Winterstein et al. (1993); Haselsteiner et al. (2017); Huseby et al. (2013).
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ other variable, as chapter 7 of the source thesis does.
 
 Source: Haselsteiner and Thoben (2020); Haselsteiner et al. (2020); Source thesis.
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ states with return periods of 10,000 years keep their digits.
 
 Source: Rosenblatt (1952).
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

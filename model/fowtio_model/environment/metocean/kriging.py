@@ -2,7 +2,7 @@
 
 Source: Rasmussen and Williams (2006), chapters 2 and 5; Camus et al. (2011).
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

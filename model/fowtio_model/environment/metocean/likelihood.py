@@ -1,6 +1,6 @@
 """Maximum likelihood of the coefficients of a distribution, and its one-step bootstrap.
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Source: Särndal et al. (1992), chapters 3 and 6; Deville and Särndal (1992); Chromy (1987).
 
-Theory: docs/theory/long_term.md
+Theory: docs/theory/methods.md#long-term-statistics
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ belongs to `third_order`.
 The cases are the sea states or designs of a batch. The axis "waves" has the few uniform wave
 frequencies of a `SlowDrift`, "grid" all those of the QTF, and "frequencies" those of the response.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ with P = 1 - a a' across the axis a of a member and P = a a' along it at an end 
 
 Source: Borgman (1967); Atalik and Utku (1976).
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Morison drag as forces: its statistical linearisation, and the terms of higher order.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

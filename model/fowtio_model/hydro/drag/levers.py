@@ -2,7 +2,7 @@
 
 As in HydroDyn, the elements move with the rotated hull, but resist the same directions as at rest.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

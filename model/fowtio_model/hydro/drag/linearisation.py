@@ -7,7 +7,7 @@ The cases are sea states on one floater, or designs. The axis "designs" has one 
 share, or one for each case. The axis "2 × elements" lists the two resisted directions of each
 element in turn, and "speeds" are those of the `QuadraticDamping`.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Drag on the members that pierce the surface, between still water and the wave elevation.
 
-Theory: docs/theory/theory.md#waves
+Theory: docs/theory/floater.md#waves
 """
 
 from __future__ import annotations

@@ -22,7 +22,7 @@ through their view as (Re, Im) pairs, which halves the work.
 Source: Borgman (1965), for the covariance; Roberts and Spanos (1990), chapter 7, for the exact
 kurtosis.
 
-Theory: docs/theory/theory.md#drag-to-third-order
+Theory: docs/theory/floater.md#drag-to-third-order
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ Per length, the drag normal to a side of width S is ρ Cd S |u| u / 2, where |u|
 the axis. A flat face of area A has ρ Cd A |u| u / 4, so that two opposite faces add up to the
 usual drag. Joints, the taper of a member and, optionally, its four sides are such faces.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ joint has the dynamic pressure on its exposed area, and the added mass of a half
 
 Source: HydroDyn manual, section on strip theory.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

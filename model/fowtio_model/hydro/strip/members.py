@@ -2,7 +2,7 @@
 
 The coefficients have the definitions of OpenFAST's HydroDyn.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

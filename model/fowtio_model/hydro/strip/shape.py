@@ -3,7 +3,7 @@
 The "moments" of a body are the integral (4, 4) of p pᵀ with p = (x, y, z, 1). They contain its
 volume or mass, its centre and its inertia, and they add up.
 
-Theory: docs/theory/theory.md#hull
+Theory: docs/theory/floater.md#hull
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ as s^-2. G is fitted, and the added mass at low frequency follows from it.
 
 Source: Cummins (1962); Perez and Fossen (2009).
 
-Theory: docs/theory/fmu_model.md#radiation
+Theory: docs/theory/methods.md#radiation
 """
 
 from __future__ import annotations

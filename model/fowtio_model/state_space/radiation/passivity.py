@@ -2,7 +2,7 @@
 
 Finds where the damping matrix is negative, and the nearest coefficients for which it is not.
 
-Theory: docs/theory/fmu_model.md#radiation
+Theory: docs/theory/methods.md#radiation
 """
 
 from __future__ import annotations

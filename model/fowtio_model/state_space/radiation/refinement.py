@@ -7,7 +7,7 @@ the linear conditions of passivity.
 
 Source: Lawson (1961), for the reweighting.
 
-Theory: docs/theory/fmu_model.md#radiation
+Theory: docs/theory/methods.md#radiation
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Aerodynamic data of blades and tower, and the condition of a rotor that does not operate.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

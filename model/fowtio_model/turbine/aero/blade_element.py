@@ -6,7 +6,7 @@ blade pitches at once. The wake is in equilibrium and the wind the same over the
 
 Source: Ning (2014); Buhl (2005).
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

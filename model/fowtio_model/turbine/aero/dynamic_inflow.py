@@ -7,7 +7,7 @@ integrates these equations.
 
 Source: Snel and Schepers (1995), model of S. Øye.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

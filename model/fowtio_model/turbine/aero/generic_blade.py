@@ -5,7 +5,7 @@ parameter covers the differences between these rotors.
 
 Source: Jonkman et al. (2009); Bak et al. (2013); Gaertner et al. (2020); Zahle et al. (2024).
 
-Theory: docs/theory/generic_rotor.md
+Theory: docs/theory/turbine.md#the-generic-rotor
 """
 
 from __future__ import annotations

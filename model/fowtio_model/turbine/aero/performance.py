@@ -6,7 +6,7 @@ at the hub along the tilted shaft and turn with it.
 
 Source: Jonkman (2007), section 2; Bossanyi (2000).
 
-Theory: docs/theory/linear_turbine.md#rotor-performance-tables
+Theory: docs/theory/turbine.md#rotor-performance-tables
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 Source: Moriarty and Hansen (2005), for potential flow with Bak's correction, and Powles' tower
 shadow.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

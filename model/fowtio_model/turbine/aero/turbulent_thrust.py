@@ -8,7 +8,7 @@ quasi-steady blade-element momentum theory.
 
 Source: Roberts and Spanos (1990).
 
-Theory: docs/theory/linear_turbine.md#thrust-in-turbulence
+Theory: docs/theory/turbine.md#thrust-in-turbulence
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ are averages over the range of the oscillation. Pitch rate and leading-edge vort
 
 Source: Damiani and Hayman (2019); Hansen et al. (2004); Branlard et al. (2022).
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

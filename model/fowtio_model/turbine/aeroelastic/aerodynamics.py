@@ -11,7 +11,7 @@ is what unsteady aerofoils and dynamic inflow add. Loads are generalised loads, 
 
 Source: Pitt and Peters (1981), for the skewed wake; Hansen (2007).
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ unit of θc and θs are therefore those of the collective pitch, weighted with c
 they are averaged over the azimuth. As for the collective pitch, the pitch rate moves no mass and no
 blade element. The last axis of all results is θc and θs [rad].
 
-Theory: docs/theory/fmu_model.md#individual-blade-pitch
+Theory: docs/theory/methods.md#individual-blade-pitch
 """
 
 from __future__ import annotations

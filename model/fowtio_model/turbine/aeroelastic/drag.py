@@ -4,7 +4,7 @@ It is evaluated at "points": the drag nodes of the tower, followed by the centre
 has drag. At a node the drag is per length, and AeroDyn's interpolation turns it into forces. Loads
 are generalised loads, in the rows of `Kinematics`.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ Both act in the rotating frame. A motion at the frequency ω in the fixed frame 
 through its collective part and at ω ± Ω through its cyclic parts. The loads of each part are
 tabulated over the frequency of the blade.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

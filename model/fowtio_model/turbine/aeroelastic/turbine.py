@@ -9,7 +9,7 @@ the loads of the blade elements, so that nothing is counted twice.
 Loads are first formed in the "rows" of `Kinematics`. `row_selection` then combines these into the
 equations of the degrees of freedom and the channels, "dofs + channels" in shapes.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

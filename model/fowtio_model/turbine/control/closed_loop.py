@@ -5,7 +5,7 @@ floater.
 
 Source: Pintelon and Schoukens (2012), chapter 3 (best linear approximation).
 
-Theory: docs/theory/operation.md#coupling-with-the-floater
+Theory: docs/theory/turbine.md#coupling-with-the-floater
 """
 
 from __future__ import annotations

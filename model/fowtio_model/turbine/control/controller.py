@@ -5,7 +5,7 @@ All speeds, torques and gains hold on the low-speed shaft. The logic that uses t
 
 Source: Abbas et al. (2022).
 
-Theory: docs/theory/operation.md#the-rotor
+Theory: docs/theory/turbine.md#the-rotor
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ speed. The counter is compiled, because a simulation has thousands of records.
 Source: Rychlik (1993), by which the rainflow cycles that span an interval are as many as its
 upcrossings.
 
-Theory: docs/theory/operation.md#coupling-with-the-floater
+Theory: docs/theory/turbine.md#coupling-with-the-floater
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Turbulent wind and the closed-loop rotor as forces.
 
-Theory: docs/theory/operation.md#coupling-with-the-floater
+Theory: docs/theory/turbine.md#coupling-with-the-floater
 """
 
 from __future__ import annotations

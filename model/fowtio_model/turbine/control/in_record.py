@@ -1,6 +1,6 @@
 """The wind of a record as forces, and the controller that is simulated in it.
 
-Theory: docs/theory/operation.md#coupling-with-the-floater
+Theory: docs/theory/turbine.md#coupling-with-the-floater
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@
 Source: Särndal et al. (1992), chapters 3 and 9 (systematic sampling with unequal probabilities, and
 two-phase sampling).
 
-Theory: docs/theory/operation.md#sampling-error
+Theory: docs/theory/turbine.md#sampling-error
 """
 
 from __future__ import annotations

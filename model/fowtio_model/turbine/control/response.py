@@ -3,7 +3,7 @@
 Speed, pitch, torque, power and thrust are degrees of freedom without mass. Each follows the
 rotor-effective relative wind and the motion that the controller feeds back by frequency responses.
 
-Theory: docs/theory/operation.md#coupling-with-the-floater
+Theory: docs/theory/turbine.md#coupling-with-the-floater
 """
 
 from __future__ import annotations

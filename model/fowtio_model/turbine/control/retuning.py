@@ -2,7 +2,7 @@
 
 Source: Abbas et al. (2022), sections 4 and 5.5.
 
-Theory: docs/theory/operation.md#the-search-for-gains
+Theory: docs/theory/turbine.md#the-search-for-gains
 """
 
 from __future__ import annotations

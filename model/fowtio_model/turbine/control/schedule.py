@@ -6,7 +6,7 @@ limits: a static torque curve, and PI control of the blade pitch with scheduled 
 Source: Jonkman (2007), section 3.3 (gain-scheduled PI control); Larsen and Hanson (2007);
 Abbas et al. (2022), for the floating feedback.
 
-Theory: docs/theory/linear_turbine.md#controller
+Theory: docs/theory/turbine.md#turbines-with-constant-matrices
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ follows from the same function.
 
 Source: Abbas et al. (2022).
 
-Theory: docs/theory/operation.md#the-rotor
+Theory: docs/theory/turbine.md#the-rotor
 """
 
 from __future__ import annotations

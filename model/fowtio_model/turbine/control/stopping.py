@@ -3,7 +3,7 @@
 A performance table ends at a tip-speed ratio of about 2 and a blade pitch of about 40°. A shutdown
 leaves it within seconds, so the blade elements continue it.
 
-Theory: docs/theory/fmu_model.md#shutdown
+Theory: docs/theory/methods.md#shutdown
 """
 
 from __future__ import annotations

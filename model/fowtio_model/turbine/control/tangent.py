@@ -2,7 +2,7 @@
 
 Both are finite differences of the time step that the simulation uses.
 
-Theory: docs/theory/operation.md#poles-margins-and-tuning
+Theory: docs/theory/turbine.md#poles-margins-and-tuning
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ All compiled functions are in this file, because Numba's cache does not detect c
 
 Source: Abbas et al. (2022); Snel and Schepers (1995), model of S. Øye.
 
-Theory: docs/theory/operation.md#the-rotor
+Theory: docs/theory/turbine.md#the-rotor
 """
 
 from __future__ import annotations

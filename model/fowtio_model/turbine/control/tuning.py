@@ -2,7 +2,7 @@
 
 Source: Abbas et al. (2022), sections 4 and 5.5.
 
-Theory: docs/theory/operation.md#poles-margins-and-tuning
+Theory: docs/theory/turbine.md#poles-margins-and-tuning
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 The mass matrix of a linearisation has the heel and the bent tower of that instant. The lever of the
 heavy head is a few decimetres, so either changes the torsion of the tower by tens of per cent.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ is a wind u there. Its sum over the nodes is a uniform wind; weighted with the p
 disk it gives the wind's gradients; node by node it shows how strongly each radius drives the
 thrust.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The derivatives of the accelerations and outputs of a linearisation.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """A turbine structure of which only the geometry and the mass matrix are known.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

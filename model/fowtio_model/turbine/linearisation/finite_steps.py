@@ -3,7 +3,7 @@
 OpenFAST takes central differences of each module, with finite steps, at whatever state it is in.
 A floater that is then out of balance, or on taut lines, seems to have springs that do not exist.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

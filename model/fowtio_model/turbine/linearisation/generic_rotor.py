@@ -8,7 +8,7 @@ The fit evaluates a rigid, upright rotor in uniform wind, which is fast. The aer
 the analysis is heeled and bent, and stands in shear and before a tower. The difference between
 the loads of both is therefore measured before each round of the fit, and added during that round.
 
-Theory: docs/theory/generic_rotor.md
+Theory: docs/theory/turbine.md#the-generic-rotor
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ A unit load with the generalised force f causes the accelerations M⁻¹ f. Load
 therefore give columns of M⁻¹. Once M is known, the generalised force of any other load gives the
 position of its node and the mode shapes there.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

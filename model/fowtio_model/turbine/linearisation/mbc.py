@@ -7,7 +7,7 @@ The term of the rotor acceleration is omitted, because its mean over a revolutio
 
 Source: Bir (2008).
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ it has found a steady state. They then follow from this model as well.
 
 Quantities that are linear in T and Q have a last axis of three terms: constant, per T and per Q.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 ServoDyn then turns each blade by a spring and a damper, and ElastoDyn's pitch commands have no
 effect. The model needs the pitch angle as an input, and the actuator as a part of the controller.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Checks that turbine and support, joined again, have the modes of their linearisation.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

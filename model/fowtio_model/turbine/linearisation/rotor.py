@@ -1,6 +1,6 @@
 """A rotor whose thrust and torque follow linearisations about their operating points.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

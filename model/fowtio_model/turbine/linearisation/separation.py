@@ -12,7 +12,7 @@ linearisation, or follows from the support's equation of motion, Y = M_s a - F_s
 All arrays begin with the six platform motions, in fixed axes about the platform's reference point.
 The "rigid dofs" are those of a turbine with a rigid rotor: these six and the tower modes.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Linearised model as a simulation code wrote it: x' = A x + B u, y = C x + D u.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

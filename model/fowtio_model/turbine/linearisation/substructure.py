@@ -11,7 +11,7 @@ be found for the deformations that the tower causes.
 
 Source: Wilson et al. (1982).
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

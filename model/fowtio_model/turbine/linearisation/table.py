@@ -1,6 +1,6 @@
 """Turbine matrices tabulated over the wind speed, and interpolated between.
 
-Theory: docs/theory/linear_turbine.md
+Theory: docs/theory/turbine.md#turbines-with-constant-matrices
 """
 
 from __future__ import annotations

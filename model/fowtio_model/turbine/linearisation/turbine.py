@@ -2,7 +2,7 @@
 
 A record holds accelerations, M⁻¹ K and M⁻¹ B. The mass matrix M is given from elsewhere.
 
-Theory: docs/theory/linear_turbine.md#linearisation-files
+Theory: docs/theory/turbine.md#linearisation-files
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Source: Jonkman (2003), section 3.2 (twisted shape functions).
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The channels of the turbine, as rows of its equations.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Contributions to the equation of motion as named parts, so that nothing is counted twice.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Tuned mass dampers as degrees of freedom of their own.
 
-Theory: docs/reference/deck_inputs.md
+Theory: docs/reference/formats.md#inputs-of-a-deck
 """
 
 from __future__ import annotations

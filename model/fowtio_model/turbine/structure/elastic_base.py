@@ -1,6 +1,6 @@
 """A turbine whose tower base also moves with the modes of an elastic hull.
 
-Theory: docs/theory/hull_frame.md#mean-axes-and-modes
+Theory: docs/theory/floater.md#mean-axes-and-modes
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 The platform's degrees of freedom (DOFs) are those of the origin. The turbine's equations are
 derived in their own frame, on the tower axis at still water with x along the wind.
 
-Theory: docs/theory/theory.md#equation-of-motion
+Theory: docs/theory/floater.md#equation-of-motion
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """What the rest of the model knows of a turbine, whether it has blade elements or only matrices.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

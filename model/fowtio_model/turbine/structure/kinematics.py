@@ -15,7 +15,7 @@ its moment about that origin. Their product is the virtual work.
 
 Source: Jonkman (2007), section 2 (Kane's equations); Bir (2008).
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ J x'' + 2 Ω J_ψ x' + Ω² r_ψψ to first order, where J = ∂r/∂x. Mass, gy
 gravitational terms are the virtual work of these accelerations and of gravity. The stiffness is a
 central difference of `Pose`, and derivatives by the azimuth are spectral.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

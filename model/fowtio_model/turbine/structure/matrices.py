@@ -5,7 +5,7 @@ The mass matrix is the sum of m J Jᵀ over all masses, where J holds their virt
 
 Source: Jonkman (2007), section 2 (Kane's equations).
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 It is discretised as in ElastoDyn (equal elements, values at their midpoints), so that the matrices
 agree with its linearisation.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

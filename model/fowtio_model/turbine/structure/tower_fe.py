@@ -7,7 +7,7 @@ ElastoDyn's polynomials describe.
 
 Source: Przemieniecki (1968), chapters 5, 11 and 15.
 
-Theory: docs/how-to/tower_design.md
+Theory: docs/how-to/new_floaters.md#size-a-tower
 """
 
 from __future__ import annotations

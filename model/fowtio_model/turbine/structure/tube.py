@@ -1,6 +1,6 @@
 """A tower as a circular tube: from diameter and wall to mass and stiffness, and back.
 
-Theory: docs/how-to/tower_design.md#how-the-tower-follows-from-its-dimensions
+Theory: docs/how-to/new_floaters.md#size-a-tower
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The structural data of a turbine, and its equations as constant matrices.
 
-Theory: docs/theory/theory.md#turbine
+Theory: docs/theory/turbine.md#aeroelastic-turbine
 """
 
 from __future__ import annotations

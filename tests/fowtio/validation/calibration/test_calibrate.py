@@ -204,8 +204,7 @@ def test_the_focal_decays():
 @pytest.mark.slow
 @pytest.mark.reference("reference/external/basin_waves")
 def test_one_basin_sea_predicts_the_others(tmp_path):
-    """The aim is 15 %. docs/validation/independent.md reports the miss in the pitch of the highest
-    sea."""
+    """The aim is 15 %. The manual reports the miss in the pitch of the highest sea."""
     for name in ("deck", "model_scale.csv"):
         (tmp_path / name).symlink_to(SHARED / "reference/external/basin_waves" / name)
     path = shutil.copy(ROOT / "docs/basin/members.fowt", tmp_path)
