@@ -21,10 +21,13 @@ def errors(path: str, *cases: str) -> pd.DataFrame:
         is_repeated = (reference.case, "RAO") in rows  # only its first reference is shown
         if is_repeated or (cases and reference.case not in cases):
             continue
-        compared = fowtio.validate(model, reference).channels
+        compared = fowtio.validate(model, reference, quadratic_drag=True).channels
         channels = [channel for channel in compared if channel.name in CHANNELS]
         case = reference.case
         rows[case, "σ, replay"] = {c.name: c.std_error for c in channels}
+        rows[case, "σ, replay with quadratic drag"] = {
+            c.name: c.std_error_quadratic_drag for c in channels
+        }
         rows[case, "σ, prediction"] = {c.name: c.prediction.std_error for c in channels}
         rows[case, "its 95 % interval"] = {c.name: c.interval for c in channels}
         rows[case, "RAO"] = {c.name: c.rao_error for c in channels}
