@@ -231,8 +231,8 @@ _MOORINGS = {
     ),
     "taut_line": "A line becomes taut, and the statistics are not fully corrected for this.",
     "line_shape": (
-        "A line changes its shape as the floater moves, and its fatigue load lacks this effect of"
-        f" more than {_percent(WARNING_EFFECT)}."
+        f"A line's fatigue load can be more than {_percent(WARNING_EFFECT)} too low, because the"
+        " line changes its shape as the floater moves."
     ),
     "wakes": "The farm's wakes are not modelled.",
     "hydrodynamic_interaction": "The farm's floaters do not disturb each other's waves.",
