@@ -64,7 +64,8 @@ class DatabasePlan:
     around : int
         Number of panels around a column.
     waterline_power : float
-        How fine the panels are near still water.
+        How fine the panels are near still water. Coarse panels there cause spurious resonances in
+        waves shorter than 3 s.
     density : float
         [kg/m³]
     method : {"direct", "indirect"}

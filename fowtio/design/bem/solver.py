@@ -158,7 +158,8 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
 
     Frequencies 0 and inf are solved in deep water and give the added mass alone. Where k h > DEEP
     the water counts as deep (tanh k h = 1 to 1e-4): the Green function is then quicker and the same
-    to four digits.
+    to four digits. The two limits need deep water, because Capytaine does not accept k h < 0.1,
+    and its finite-depth Green function is inaccurate at infinite frequency.
 
     Parameters
     ----------

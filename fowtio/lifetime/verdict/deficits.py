@@ -1,7 +1,7 @@
 """Known deficits of the model that can make a design load or a damage too low.
 
 Each is recognised by the code of its warning, or is a part of the physics that the model omits.
-docs/how-to/design_loads.md#the-design-verdict lists them with the evidence for their sizes.
+docs/how-to/design_loads.md#known-underestimates lists them with their factors.
 """
 
 from __future__ import annotations

@@ -93,6 +93,8 @@ _MOORING_STRESS = {
 def sn_curve(detail: str, environment: str = "air") -> SNCurve:
     """Return an S-N curve of DNV-RP-C203 (2016).
 
+    The curves hold up to the edition of 2021. The edition of 2024 changed the B and C curves.
+
     Source: DNV-RP-C203.
 
     Parameters

@@ -5,6 +5,9 @@ mass, added mass and drag, and rest on the seabed. Every line has its own end no
 connect point has one more; the coordinates of the leg tie them together. A joint has three
 rotations. It belongs to a free body, or to a point that clamps a cable.
 
+The elements are shortest at the touchdown point, because the curvature there determines the
+frequency at which a slack line stretches.
+
 Cables resist bending at their nodes. Their mean shape is the equilibrium of the mesh, which
 includes bending, clamped ends and the current.
 

@@ -3,6 +3,10 @@
 The mode is the change of the static shape when the fairlead moves against the pull of the leg. Its
 mass and its quadratic drag resist that change, and the elasticity of the lines takes up the rest.
 
+An FMU uses this mode after a line failure. Its linear line dynamics belong to the intact moorings,
+whereas the remaining lines may carry twice the tension, and drift too fast for the linearised drag.
+The mode omits the drag of a motion across the plane of the leg.
+
 Theory: docs/theory/methods.md#line-failure
 """
 

@@ -2,7 +2,8 @@
 
 A tank is a space that the designer has assigned to ballast. Vertical bulkheads divide a tank for
 water into compartments. A compartment that is neither empty nor full is called slack: its water
-runs to the low side when the hull heels, which reduces the stability.
+runs to the low side when the hull heels, which reduces the stability. This loss grows with the cube
+of the compartment's length, which is why real hulls have bulkheads.
 
 Source: IMO Intact Stability Code, part B, section 3.1.
 

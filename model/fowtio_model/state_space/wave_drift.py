@@ -5,6 +5,9 @@ leading singular vectors. The force is then Σ z_m H_mn z_n*, and z_m is the ana
 elevation filtered by V_m. Newman's approximation is the special case of one or two filters. The
 real and imaginary parts of z are fitted as outputs of the wave filter, like the water velocities.
 
+A study with mean drift alone gets Newman's approximation here, because a simulation cannot know the
+mean of a record in advance.
+
 Source: Bredmose and Pegalajar-Jurado (2021), for the decomposition of a QTF into products of linear
 filters.
 

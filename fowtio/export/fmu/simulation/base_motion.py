@@ -1,5 +1,8 @@
 """The simulation of an FMU on a moving base in a prescribed motion.
 
+A tower on a prescribed base resonates at its fixed-base frequency, often with only 0.1 % of
+critical damping. A floater's record excites that resonance unless it is replayed very exactly.
+
 Theory: docs/theory/methods.md#moving-base
 """
 

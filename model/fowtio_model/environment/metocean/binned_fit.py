@@ -1,7 +1,8 @@
 """Fits of constant parameters, and of their dependence on another variable over classes of it.
 
 These fits use weighted least squares and moments of logarithms. They are the starting values of the
-maximum likelihood, and the method of the source thesis.
+maximum likelihood, and the method of the source thesis. They are biased where a parameter varies
+strongly within a class, as the variance of ln Tp does at small Hs.
 
 Source: Source thesis.
 

@@ -596,7 +596,8 @@ def _group_weights(
     """Cluster the drag elements by the `correlation` (cases, elements, elements) of their velocity.
 
     The elements have the drag `factor` K and the velocity's `std` σ, both (cases, elements). Each
-    group grows around one element, its seed.
+    group grows around one element, its seed. The error of the grouping is largest for surge in
+    steep, short seas, where the third-order force causes most of the motion.
 
     Returns
     -------
