@@ -25,7 +25,6 @@ from __future__ import annotations
 
 import ast
 import importlib
-import warnings
 from pathlib import Path
 
 __version__ = "1.0.0"
@@ -50,10 +49,6 @@ def __getattr__(name: str) -> object:
     """Import a public name when it is first used, so that `import fowtio` stays fast."""
     if name in ("events", "forces"):
         return importlib.import_module(f"fowtio.{name}")
-    if name == "validate_records":
-        text = "fowtio 1.0.0 has renamed validate_records to validate."
-        warnings.warn(text, DeprecationWarning, stacklevel=2)
-        return __getattr__("validate")
     if name not in _PUBLIC:
         from fowtio_model.names import nearest
 

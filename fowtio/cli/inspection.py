@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import nullcontext, suppress
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from fowtio.alerts import with_count
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import FormatError
 from fowtio.formats.format import Inspection, head_text, read_head, span
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
 from fowtio.formats.metocean.record import METOCEAN
@@ -193,8 +193,6 @@ def _hull(path: Path) -> Contents:
             ("waterplane area", f"{hull.waterplane[3, 3]:.5g} m2"),
             ("mass without ballast", f"{hull.steel_mass / 1e3:.5g} t"),
         ]
-    # The braces of a family are meshed only with the extra "hull".
-    with suppress(ModelError) if hull else nullcontext():
-        panels = sum(len(mesh.part) for mesh in hull_meshes(file))
-        rows.append(("panels", f"{panels} of the solved part"))
+    panels = sum(len(mesh.part) for mesh in hull_meshes(file))
+    rows.append(("panels", f"{panels} of the solved part"))
     return rows + [("note", note) for note in file.notes]

@@ -25,8 +25,3 @@ def test_the_error_is_short_and_helps(oc4, advice):
     with pytest.raises((TypeError, AttributeError, fowtio.ModelError), match=advice) as caught:
         MISTAKES[advice](oc4.model)
     assert len(str(caught.value)) < 120
-
-
-def test_the_former_name_of_validate_warns():
-    with pytest.warns(DeprecationWarning, match="renamed validate_records"):
-        assert fowtio.validate_records is fowtio.validate

@@ -177,12 +177,3 @@ def test_results_are_drawn_on_given_axes(oc4_loads):
     np.testing.assert_allclose(density.lines[0].get_ydata(), storm.psd.sel(channel="PtfmHeave"))
     with pytest.raises(ValueError, match="needs 2 or 4"):
         storm.plot.rao(["PtfmHeave", "PtfmPitch"], ax=density)
-
-
-@pytest.mark.extended
-def test_the_former_names_work_with_a_warning_at_the_callers_line(oc4_folder):
-    results = fowtio.run_study(oc4_folder / "oc4.fowt")
-    statistics = results[0].statistics
-    with pytest.warns(DeprecationWarning, match="equivalent to equivalent_range") as caught:
-        assert statistics.equivalent is statistics.equivalent_range
-    assert caught[0].filename == __file__

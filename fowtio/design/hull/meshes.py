@@ -53,7 +53,7 @@ def panel_mesh(
 ) -> HullMesh:
     """Return the mesh of the wetted members, with the symmetry of the hull.
 
-    The bare columns of the families need no union, and so no extra.
+    The bare columns of the families need no union.
 
     Parameters
     ----------
@@ -64,11 +64,6 @@ def panel_mesh(
     omega : float
         Frequency [rad/s]. At infinity the Green function vanishes at still water, so a deck that
         closes a moonpool there is lowered by SUNK_DECK.
-
-    Raises
-    ------
-    ModelError
-        The mesh is a union of members, and the extra "hull" is not installed.
     """
     members = [m for m in hull.members if braces or not hull.is_slender(m)]
     if not hull.family or any(not m.upright and m.start[2] < 0 for m in members):

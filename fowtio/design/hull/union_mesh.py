@@ -75,11 +75,6 @@ def union_mesh(
     ----------
     size, around, refine
         Panel size [m], number of panels on a circle, and subdivisions of each side of a panel.
-
-    Raises
-    ------
-    ModelError
-        The extra "hull" is not installed.
     """
     symmetry = symmetry_of(members)
     wetted = [m.wetted() if m.upright else m for m in filter(_is_wet, _rooted(members))]

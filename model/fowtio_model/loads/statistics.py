@@ -15,7 +15,6 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio_model.catalogue import channel_index
-from fowtio_model.deprecation import renamed_attribute
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.frequencies import integration_weights
 from fowtio_model.loads.channels import (
@@ -168,8 +167,6 @@ class Statistics:
     periodic_extremes: np.ndarray
     cross_moments: Mapping[str, np.ndarray] = field(default_factory=dict)
     vector_factors: Mapping[str, np.ndarray] = field(default_factory=dict)
-
-    equivalent = renamed_attribute("equivalent", "equivalent_range", since="0.6.0")
 
     def __repr__(self) -> str:
         return f"<Statistics of {', '.join(self.names)}>"
