@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -118,8 +119,23 @@ def _shorten(text: str, width: int = 80) -> str:
 
 
 def install_hint(extra: str) -> str:
-    """Return how to install an optional extra. fowtio is not on PyPI, so it names the clone."""
-    return f'run pip install -e ".[{extra}]" in your clone of fowtio'
+    """Return how to install the packages of an optional extra.
+
+    The advice names these packages, and not fowtio. A user may have no clone, and a package with
+    the name fowtio on PyPI would be someone else's.
+    """
+    from importlib import metadata  # it takes long to import
+
+    try:
+        requirements = metadata.requires("fowtio") or []
+    except metadata.PackageNotFoundError:  # fowtio runs from its source, without an installation
+        requirements = []
+    parts = (requirement.partition(";") for requirement in requirements)
+    of_extra = re.compile(rf"extra *== *.{extra}\b")
+    packages = [f'"{package.strip()}"' for package, _, marker in parts if of_extra.search(marker)]
+    if not packages:
+        return f"install the packages that fowtio's pyproject.toml lists for the extra {extra}"
+    return f"run pip install {' '.join(packages)}"
 
 
 def require_type(name: str, value: object, kind: type | UnionType, expected: str) -> None:

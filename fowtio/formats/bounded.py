@@ -17,6 +17,7 @@ from zipfile import ZipFile
 from fowtio.errors import FormatError
 from fowtio.formats.file_log import note_opened
 from fowtio.formats.format import read_head
+from fowtio.formats.version import check_metadata
 from fowtio.lazy import h5py, openpyxl, xr, yaml
 
 FREE_BYTES = 100e6  # that any file may unpack to
@@ -154,7 +155,8 @@ def load_dataset(path: Path, expected: str = "a netCDF file", **options: Any) ->
     Raises
     ------
     FormatError
-        The file is not what was `expected`, declares too much data, or refers to other files.
+        The file is not what was `expected`, declares too much data, refers to other files, or has
+        the format of a later release of fowtio.
     """
     with _unreadable(path, expected):
         path.stat()  # raises if the file is missing
@@ -162,7 +164,9 @@ def load_dataset(path: Path, expected: str = "a netCDF file", **options: Any) ->
         if is_hdf5:
             _require_own_data(path)
         # Version 3 of netCDF has no compression, so its data are no larger than the file.
-        return xr.load_dataset(path, engine="h5netcdf" if is_hdf5 else "scipy", **options)
+        data = xr.load_dataset(path, engine="h5netcdf" if is_hdf5 else "scipy", **options)
+    check_metadata(path, data.attrs)
+    return data
 
 
 def _require_own_data(path: Path) -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.atomic import atomic_file
+from fowtio.formats.version import FORMAT_KEY, FORMAT_VERSION
 from fowtio.lazy import h5py, xr
 
 _ONLY_DIMENSION = "This is a netCDF dimension but not a netCDF variable.{:10}"
@@ -58,7 +59,7 @@ class _GuardedFile(io.FileIO):
 def write_dataset(
     path: str | Path, data: xr.Dataset, rows: Iterable[xr.Dataset] = (), **storage: Any
 ) -> Path:
-    """Write numbers and texts as a netCDF-4 file, whole or not at all.
+    """Write numbers and texts as a netCDF-4 file with its format version, whole or not at all.
 
     Such a file is HDF5 with a dimension scale for each dimension (netCDF User's Guide, "File Format
     Specifications"). h5py writes it five times as fast as xarray's backends do.
@@ -90,7 +91,7 @@ def _write_variables(
 ) -> None:
     """Write a dataset into an empty file, without the values of the `unfilled` variables."""
     variables, attributes = xr.conventions.encode_dataset_coordinates(data)
-    file.attrs.update(attributes)
+    file.attrs.update({**attributes, FORMAT_KEY: FORMAT_VERSION})
     datasets = {}
     for name, item in variables.items():
         values = item.values

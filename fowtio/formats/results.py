@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -42,7 +44,8 @@ def read_results(path: str | Path) -> xr.Dataset:
     Raises
     ------
     FormatError
-        The file is not netCDF, or lacks the coordinates case, channel and frequency.
+        The file is not netCDF, has the format of a later release, or lacks the coordinates case,
+        channel and frequency.
     """
     path = Path(path)
     data = load_dataset(path)
@@ -53,7 +56,17 @@ def read_results(path: str | Path) -> xr.Dataset:
             found=", ".join(map(str, data.coords)),
             hint="If fowtio 0.4 or earlier wrote the file, run its study again",
         )
+    if "alerts" not in data.attrs:
+        data.attrs["alerts"] = json.dumps(_alerts_of_notes(data.attrs.get("notes", "")))
     return _with_complex(data)
+
+
+def _alerts_of_notes(notes: str) -> list[dict[str, Any]]:
+    """Return the alerts of a file from before version 1.0, which has them only as lines of text."""
+    lines = (line.partition(": ") for line in notes.splitlines())
+    return [
+        {"severity": rank, "code": "", "message": text, "states": []} for rank, _, text in lines
+    ]
 
 
 def without_complex(data: xr.Dataset) -> xr.Dataset:

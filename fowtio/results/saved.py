@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from inspect import signature
 from pathlib import Path
 from typing import Any
 
@@ -79,8 +80,7 @@ class SavedResults(Labelled):
     @property
     def omitted_physics(self) -> tuple[OmittedPhysics, ...]:
         """As in `StudyResults`, for the load cases of this result; empty in a file of 1.0.0."""
-        stored = json.loads(self.data.attrs.get("omitted_physics", "[]"))
-        storms = (OmittedPhysics(**_with_tuples(values)) for values in stored)
+        storms = _from_json(OmittedPhysics, self.data.attrs.get("omitted_physics", "[]"))
         return tuple(storm for storm in storms if storm.case in self.case_names)
 
     def to_xarray(self) -> xr.Dataset:
@@ -123,7 +123,8 @@ def load_results(path: str | Path) -> SavedResults:
     Raises
     ------
     FormatError
-        The file is missing, or does not hold the results of fowtio.
+        The file is missing, does not hold the results of fowtio, or has the format of a later
+        release.
 
     Examples
     --------
@@ -136,20 +137,18 @@ def load_results(path: str | Path) -> SavedResults:
     if not file.is_file():
         raise FormatError(file, hint="It does not exist. Name a folder that fowtio run wrote.")
     data = read_results(file)
-    return SavedResults(data, _alerts(data))
+    return SavedResults(data, _from_json(Alert, data.attrs["alerts"]))
 
 
-def _alerts(data: xr.Dataset) -> tuple[Alert, ...]:
-    """Return the alerts of a file; those from before version 1.0 have only their text."""
-    if "alerts" not in data.attrs:
-        lines = (line.partition(": ") for line in data.attrs.get("notes", "").splitlines())
-        return tuple(Alert(severity=rank, code="", message=text) for rank, _, text in lines)
-    return tuple(Alert(**_with_tuples(values)) for values in json.loads(data.attrs["alerts"]))
+def _from_json[T](kind: Callable[..., T], text: str) -> tuple[T, ...]:
+    """Return the dataclasses of a JSON list, ignoring the keys that a later release has added."""
+    known = signature(kind).parameters
 
+    def fields(stored: dict[str, Any]) -> dict[str, Any]:
+        values = {key: value for key, value in stored.items() if key in known}
+        return {key: tuple(x) if isinstance(x, list) else x for key, x in values.items()}
 
-def _with_tuples(values: dict[str, Any]) -> dict[str, Any]:
-    """Return the fields of a JSON object with tuples in place of lists."""
-    return {key: tuple(item) if isinstance(item, list) else item for key, item in values.items()}
+    return tuple(kind(**fields(stored)) for stored in json.loads(text))
 
 
 def _without_padding(case: xr.Dataset) -> xr.Dataset:

@@ -23,6 +23,7 @@ from fowtio.atomic import path_inside, write_file
 from fowtio.design.floater.model import drag_cylinders
 from fowtio.design.floater.turbine import Turbine
 from fowtio.design.floater.turbine_files import TOWER_FILE, copy_turbine
+from fowtio.design.hull.file import write_hull_file
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, SERVO, TOWER
 from fowtio.formats.deck.subdyn_writer import subdyn_text
 from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
@@ -133,7 +134,7 @@ def write_study(
         contents |= {"rated_power": rating.rated_power, "rated_speed": rating.rated_speed}
         contents |= {"generic_controller": True, "torque_law": "constant_torque"}
     write_file(path, text_by_schema(STUDY_FILE, title, contents))
-    write_file(path.parent / contents.get("hull", "hull.toml"), hull_text)
+    write_hull_file(path.parent / contents.get("hull", "hull.toml"), hull_text)
 
 
 def as_if_written(

@@ -6,9 +6,12 @@ import re
 from pathlib import Path
 
 from fowtio.atomic import atomic_folder, copy_path, write_file
+from fowtio.design.hull.file import write_hull_file
 from fowtio.errors import FowtioError, ModelError
+from fowtio.formats.version import with_version
 from fowtio.resources import case_folder
 from fowtio.study.from_deck import write_deck_study
+from fowtio.study.study_file import STUDY_FILE
 
 # A pattern that begins with ../ names files of another example. They are copied as if they were the
 # study's own, so that the copy is complete.
@@ -106,5 +109,8 @@ def _copy_example(name: str, folder: Path) -> Path:
     for path in list(folder.glob("input/*.fst")):
         write_file(path, _OTHER_EXAMPLE.sub("../", path.read_text(encoding="utf-8")))
     for path in list(folder.glob("*.fowt")):
-        write_file(path, _OTHER_EXAMPLE.sub("", path.read_text(encoding="utf-8")))
+        text = _OTHER_EXAMPLE.sub("", path.read_text(encoding="utf-8"))
+        write_file(path, with_version(text, STUDY_FILE.title))
+    for path in list(folder.glob("*.toml")):
+        write_hull_file(path, path.read_text(encoding="utf-8"))
     return folder / study.name

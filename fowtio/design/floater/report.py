@@ -7,8 +7,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import copy_path
 from fowtio.design.floater.from_hull import NewStudy
+from fowtio.design.hull.file import write_hull_file
 from fowtio.errors import FowtioError
 from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
@@ -31,7 +31,7 @@ def write_examples(folder: Path) -> list[Path]:
     if present := [str(file) for file in files if file.exists()]:
         raise FowtioError(f"{', '.join(present)} exists already; name another folder")
     for file in files:
-        copy_path(template_folder("hulls") / file.name, file)
+        write_hull_file(file, (template_folder("hulls") / file.name).read_text(encoding="utf-8"))
     return files
 
 

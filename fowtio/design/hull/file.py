@@ -15,6 +15,7 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.atomic import write_file
 from fowtio.design.hull.members import (
     DENSITY,
     LENGTHS,
@@ -34,6 +35,7 @@ from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.bounded import parse_toml
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
+from fowtio.formats.version import check_first_line, with_version
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
 from fowtio_model.names import nearest
@@ -430,6 +432,12 @@ def read_hull(
     return _with_family_hull(file, shape, top)
 
 
+def write_hull_file(path: Path, text: str) -> None:
+    """Write the text of a hull file with its format version, or that of a windIO file as it is."""
+    is_own = path.suffix.lower() == ".toml"
+    write_file(path, with_version(text, "FOWTIO HULL FILE") if is_own else text)
+
+
 def _with_family_hull(file: HullFile, shape: Contents, top: float) -> HullFile:
     """Return the file with the hull of its parametric family, which reaches up to `top` [m]."""
     if file.kind == "spar":
@@ -561,6 +569,7 @@ def _text_and_data(path: Path, changes: Mapping[str, float]) -> tuple[str, dict[
     if path.suffix.lower() != ".toml":
         return "", {"kind": "mesh", "file": path.name}
     text = changed_hull(path, changes)
+    check_first_line(path, text)
     return text, parse_toml(path, text)
 
 

@@ -146,10 +146,7 @@ class Stage:
         "Space", TEXT, "space of designs, or reduced:STAGE around its picks", _ONLY_SPACE
     )
     method: str = entry(
-        "Method",
-        choice(METHODS, {"cobyla": "slopes"}),
-        "local search, genetic algorithms, or every design",
-        "slopes",
+        "Method", choice(METHODS), "local search, genetic algorithms, or every design", "slopes"
     )
     objectives: tuple[str, ...] = entry("Objectives", WORDS, "quantities to minimise", ("cost",))
     relative_to: str | None = entry(

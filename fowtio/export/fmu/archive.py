@@ -23,6 +23,7 @@ from fowtio.export.fmu.runtime.binary import (
     runtime_sources,
     target_platforms,
 )
+from fowtio.formats.version import FORMAT_KEY, FORMAT_VERSION
 from fowtio.lazy import jinja2
 from fowtio.progress import log
 from fowtio.resources import template_folder
@@ -154,6 +155,7 @@ def _about(d: Description) -> dict:
     """Return the metadata that is stored in the FMU as resources/fowtio.json."""
     return {
         "fowtio": fowtio.__version__,
+        FORMAT_KEY: FORMAT_VERSION,
         "title": d.title,
         "time_shift_s": d.time_shift,
         "openfast_channels": {v.name: v.channel for v in d.variables if v.channel},

@@ -12,7 +12,7 @@ import scipy
 from numpy.typing import ArrayLike
 
 from fowtio.alerts import Alert
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, install_hint
 from fowtio.export.state_space.check import ResponseCheck
 from fowtio.formats.matlab import write_mat
 from fowtio_model.blocks import Block
@@ -97,7 +97,9 @@ class LinearModel:
         try:
             import control
         except ImportError:
-            raise ModelError("to_control needs python-control: pip install control") from None
+            raise ModelError(
+                f"to_control needs python-control: {install_hint('control')}"
+            ) from None
         names = {
             kind: [name.replace(".", "_") for name in getattr(self, kind)]
             for kind in ("states", "inputs", "outputs")

@@ -37,7 +37,7 @@ from fowtio.formats.hydro.common import (
     weights_per_body,
     without_weight,
 )
-from fowtio.lazy import xr
+from fowtio.lazy import h5py, xr
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.environment.airy import wavenumber
 from fowtio_model.hydro.bodies import HydroBody
@@ -418,8 +418,11 @@ def _recognises(path: Path, head: bytes) -> bool:
     if b"radiating_dof" in head:
         return True
     try:
-        return "radiating_dof" in load_dataset(path).dims
-    except FormatError:
+        if head[:3] == b"CDF":
+            return "radiating_dof" in load_dataset(path).dims
+        with h5py.File(path) as file:  # the reader says why it refuses the contents
+            return "radiating_dof" in file
+    except FormatError, OSError, RuntimeError, KeyError:
         return False
 
 

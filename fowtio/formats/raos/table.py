@@ -260,7 +260,7 @@ def _case_notes(case: CaseRaos) -> Iterator[str]:
 
 def _doubts(row: xr.Dataset) -> Iterator[str]:
     """Yield what the alerts of a load case mean for its RAOs."""
-    for alert in json.loads(row.attrs.get("alerts", "[]")):
+    for alert in json.loads(row.attrs["alerts"]):
         if alert["states"] and row["case"].item() not in alert["states"]:
             continue
         if alert["severity"] == "error":

@@ -26,16 +26,16 @@ from fowtio.formats.tables.cells import REMARKS, is_value
 from fowtio.formats.text import has_comma, is_number, read_lines
 from fowtio.formats.text import number as read_number
 from fowtio.formats.units import unit_factor
+from fowtio.formats.version import check_first_line
 from fowtio.progress import log
 from fowtio.resources import case_folder
 from fowtio.study.schemas.kinds import Kind, number
+from fowtio.study.schemas.migrations import COLUMN, ENTRY, migrated
 from fowtio_model.names import nearest
 
 _Line = tuple[int, list[str]]  # its number and its cells
 REQUIRED = object()
 _DASHES = (["-"], ["–"])  # between a name and its description
-_RETIRED = ("directlin",)  # names that files of earlier versions may have
-_OLD_COLUMNS = {"state": "case"}  # and their present names
 _END = re.compile(r"\s*END\W*(of\b.*)?$", re.IGNORECASE)
 
 
@@ -288,7 +288,7 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
     Raises
     ------
     FormatError
-        The file does not exist or is of another kind.
+        The file does not exist, is of another kind, or has the format of a later release.
     """
     path = shipped(name, schema.suffix, schema.what)
     lines = read_lines(path)
@@ -296,6 +296,7 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
         raise FormatError(
             path, 1, expected=f"'--- {schema.title} ---'", found=lines[0], hint=schema.hint
         )
+    check_first_line(path, lines[0])
     contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
     store_values(schema, contents, scan(schema, lines, contents))
     return contents
@@ -369,7 +370,7 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
         cells = [] if is_rule(text) else tokens(text)
         named = named_value(cells)
         value_words, value_name = named or ([], "")
-        item = items.get(value_name.lower()) if named else None
+        item = items.get(migrated(ENTRY, value_name).lower()) if named else None
         written: Any = " ".join(map(unquoted, value_words)).strip()
 
         # A table begins with a line that gives its number of rows, or directly with its headings.
@@ -387,7 +388,7 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
             if first_written != written:
                 words = f"{label(item)} is given twice, here and in line {first_line}"
                 contents.problem(item.key, words, line)
-        elif named and value_name.lower() in _RETIRED:
+        elif value_name and not migrated(ENTRY, value_name):
             log.warning(f"{contents.path}, line {line}: {value_name} is no longer used; delete it.")
         elif named and not ended and cells[0].lower() not in items:  # else its name comes first
             _unknown(schema, contents, value_name, line)
@@ -448,12 +449,12 @@ def _table_lines(
         if is_comment(lines[i]) or not cells:
             continue
         named = named_value(cells)
-        # Older files may have any words after END, directly below the rows that they count.
+        # As in OpenFAST's files, any words may follow END, unless they make it a row.
         if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):
             return
         # A row can look like "value Name". It is taken as a row if it is as wide as the heading,
         # unless a dash follows the name or the name is that of a table.
-        if named and (item := names.get(named[1].lower())):
+        if named and (item := names.get(migrated(ENTRY, named[1]).lower())):
             value_words, _ = named
             after_name = cells[len(value_words) + 1 :]
             has_description = after_name[:1] in _DASHES
@@ -510,7 +511,8 @@ def _value(item: Value, contents: Contents, key: str, line: int | None, written:
         contents.problem(key, f"{item.name} is missing", line)
         return default
     try:
-        return item.kind.read(written, contents.path.parent)
+        present = migrated(item.name, written) if isinstance(written, str) else written
+        return item.kind.read(present, contents.path.parent)
     except ValueError as error:
         shown = written if not isinstance(written, str) or is_number(written) else repr(written)
         hint = f"; {error}" if str(error) else ""
@@ -609,7 +611,7 @@ def _unit_factors(
 
 def _column_name(written: str) -> str:
     """Present name of a column, in lower case."""
-    return _OLD_COLUMNS.get(written.lower(), written.lower())
+    return migrated(COLUMN, written).lower()
 
 
 def _columns(

@@ -10,6 +10,7 @@ from typing import Any
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import ROW_TOKEN, is_rule
 from fowtio.formats.text import is_number, read_lines
+from fowtio.formats.version import versioned_title, with_version
 from fowtio.study.schemas.kinds import FILE_SEPARATOR
 from fowtio.study.schemas.schema import (
     Contents,
@@ -40,9 +41,8 @@ def text_by_schema(schema: Schema, title: str, values: Mapping[str, Any]) -> str
     str
         Reading it gives the values to 15 digits.
     """
-    return "\n".join(
-        [_rule(schema.title), title, *_sections(schema, values), f"END of {schema.what}", ""]
-    )
+    header = _rule(versioned_title(schema.title))
+    return "\n".join([header, title, *_sections(schema, values), f"END of {schema.what}", ""])
 
 
 def _sections(schema: Schema, values: Mapping[str, Any]) -> list[str]:
@@ -69,6 +69,7 @@ class EditedFile:
         """Read a file, and rewrite the paths in it so that they hold for a copy in `folder`."""
         contents = Contents(path, "")
         self._lines = list(read_lines(path))
+        self._lines[0] = with_version(self._lines[0], schema.title)
         self._given = scan(schema, self._lines, contents)
         old_folder = relative_path(path.parent, folder)
         self._schema = schema

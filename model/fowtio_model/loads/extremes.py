@@ -97,6 +97,22 @@ def gaussian_amplitude(amplitude: Values, std: Values, nonlinearity: Values) -> 
     return scale * power ** (1 / nonlinearity)
 
 
+def hermite_coefficient_of_kurtosis(kurtosis: Values) -> np.ndarray:
+    """Return c₄ (...) of `hermite_ratio` for a positive excess kurtosis and no skewness.
+
+    Source: Winterstein et al. (1994).
+    """
+    return (np.cbrt(1 + 1.25 * np.asarray(kurtosis)) - 1) / 10
+
+
+def kurtosis_of_hermite_coefficient(c4: Values) -> np.ndarray:
+    """Return the excess kurtosis (...) for which `hermite_coefficient_of_kurtosis` gives c₄.
+
+    Source: Winterstein et al. (1994).
+    """
+    return ((1 + 10 * np.asarray(c4)) ** 3 - 1) / 1.25
+
+
 def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarray:
     """Return the ratio of a non-Gaussian deviation to the equally probable Gaussian one.
 
@@ -119,7 +135,7 @@ def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarr
     excess = np.clip(kurtosis, 0.0, 12.0)  # where the model holds
     c3 = skew / 6 * (1 - 0.015 * np.abs(skew) + 0.3 * skew**2) / (1 + 0.2 * excess)
     fraction = np.clip(1 - 1.43 * skew**2 / np.maximum(excess, 1e-12), 0.0, 1.0)
-    c4 = (np.cbrt(1 + 1.25 * excess) - 1) / 10 * fraction ** (1 - 0.1 * (excess + 3) ** 0.8)
+    c4 = hermite_coefficient_of_kurtosis(excess) * fraction ** (1 - 0.1 * (excess + 3) ** 0.8)
     if np.any(np.asarray(kurtosis) < 0):
         lowest_kurtosis = -0.5  # with less, the mapping stops rising before u = 4
         c4 = np.where(np.asarray(kurtosis) < 0, np.maximum(kurtosis, lowest_kurtosis) / 24, c4)

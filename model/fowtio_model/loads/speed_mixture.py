@@ -11,6 +11,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from fowtio_model.frequencies import integration_weights
+from fowtio_model.loads.extremes import kurtosis_of_hermite_coefficient
 
 _CYCLES = 1000  # about those of a tower in one hour
 _NEWTON_STEPS = 8
@@ -58,9 +59,10 @@ class SpeedMixture:
             crossings = cycles * np.exp(-squared_level[..., None] / (2 * variance))
             decay = np.average(1 / (2 * variance), axis=-1, weights=crossings)
             squared_level += np.log(crossings.mean(axis=-1)) / decay
-        if_gaussian = 2 * np.log(_CYCLES)
+        # The Hermite model raises the Gaussian level u by the factor 1 + c₄ (u² - 3), if κ is 1.
+        if_gaussian = 2 * np.log(_CYCLES)  # u²
         c4 = np.maximum(np.sqrt(squared_level / if_gaussian) - 1, 0.0) / (if_gaussian - 3)
-        return ((1 + 10 * c4) ** 3 - 1) / 1.25
+        return kurtosis_of_hermite_coefficient(c4)
 
     def _relative_moment(self, order: ArrayLike) -> NDArray:
         """Return a spectral moment (..., channels, speeds) over its mean."""

@@ -146,7 +146,7 @@ def test_a_closed_loop_case_among_other_seas(results):
 
 @pytest.mark.slow
 def test_a_case_among_many_wind_speeds(oc4):
-    """More than 40 wind speeds, which version 0.3 rounded, in several parts."""
+    """A table with more than 40 wind speeds is solved in several parts, each at its own speeds."""
     model = oc4.model.with_value("options.drag_model", "relative")
     settings = fowtio.Settings(frequencies=np.linspace(0.005, 0.5, 60))
     cases = [load_case(str(k), speed) for k, speed in enumerate(np.linspace(20.4, 8.4, 41))]

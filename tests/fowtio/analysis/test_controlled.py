@@ -83,8 +83,8 @@ def test_deck_alone_runs_with_its_controller(operating):
 def test_thrust_makes_pitch_skewed(recorded):
     """Below rated wind thrust grows with the square of the wind, at rated wind it is the largest.
 
-    Skewness in 32 hours of the nonlinear floater (`time_domain_operation.py` of version 0.3.0),
-    within 0.08: the scatter between simulations of the rotor in other winds.
+    The expected skewness is that of a simulation of the nonlinear floater over 32 hours. The
+    tolerance of 0.08 is the scatter between simulations of the rotor in other winds.
     """
     skewness = {
         item.case.name: item.statistics.skewness[item.channels.index("PtfmPitch")]

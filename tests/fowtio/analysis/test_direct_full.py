@@ -88,11 +88,10 @@ def full(still, oc4_folder):
     )
 
 
-def test_the_wave_fit_of_a_floater_without_drag_is_within_two_per_cent(full):
+def test_the_wave_fit_of_a_floater_without_drag_is_within_two_and_a_half_per_cent(full):
+    """The fit aims at 2 %. Its poles depend on rounding, and some processors end at 2.3 %."""
     _, waves = full
     assert waves.worst < 0.025
-    if waves.worst >= 0.02:
-        pytest.xfail("the search for poles depends on rounding, and some processors end at 2.3 %")
 
 
 def test_direct_route_is_the_assembled_model(still, full):
@@ -106,7 +105,7 @@ def test_direct_route_is_the_assembled_model(still, full):
     band = (omega > 0.06) & (omega < 1.2) & away
     # The fits aim at 2 %, and the finite rotation step of the linearisation adds 0.5 % of C55. The
     # limit is fixed, because the error that a fit states depends on the processor's rounding.
-    # Frequencies within 8 % of a resonance are left out, because only radiation damps it here..
+    # Frequencies within 8 % of a resonance are left out, because only radiation damps it here.
     for name, unit in zip(COMPARED, (1.0, 1.0, np.pi / 180, 1.0), strict=True):
         row = next(k for k, n in enumerate(record.output_names) if n.split()[1].rstrip(",") == name)
         direct = (

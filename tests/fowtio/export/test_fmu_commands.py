@@ -8,6 +8,7 @@ import zipfile
 import numpy as np
 import pytest
 
+from fowtio.errors import install_hint
 from fowtio.report.quantities import compared_channels
 from fowtio_model.catalogue import _DEFINITIONS
 from tests.support import ROOT
@@ -125,7 +126,7 @@ def test_a_missing_cross_compiler_is_said(cli, oc4_folder, tmp_path, monkeypatch
     monkeypatch.setitem(sys.modules, "ziglang", None)
     done = cli("fmu", oc4_folder / "oc4.fowt", "-o", tmp_path / "x.fmu", "--platform", "win64")
     assert done.code == 1
-    assert 'pip install -e ".[fmu]"' in done.err
+    assert install_hint("fmu") in done.err
 
 
 @pytest.mark.slow

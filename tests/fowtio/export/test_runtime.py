@@ -1,5 +1,6 @@
 """The runtime that all FMUs share: its cache, its data file, and its parts against closed forms."""
 
+import re
 import struct
 import subprocess
 import sys
@@ -14,7 +15,7 @@ import pytest
 from fmpy.fmi1 import FMICallException
 from fmpy.simulation import instantiate_fmu
 
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, install_hint
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.runtime import binary
 from fowtio.export.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
@@ -74,7 +75,7 @@ def test_a_damaged_cache_entry_is_not_used(spring, tmp_path, monkeypatch):
         (tmp_path / entry.name).write_bytes(entry.read_bytes()[1:])
     monkeypatch.setenv(binary.CACHE_VARIABLE, str(tmp_path))
     _without_compilers(monkeypatch)
-    with pytest.raises(ModelError, match=r'pip install -e ".\[fmu\]"'):
+    with pytest.raises(ModelError, match=re.escape(install_hint("fmu"))):
         write_fmu(make(oscillator(), "Spring"), tmp_path / "spring.fmu")
     assert not (tmp_path / "spring.fmu").exists()
 

@@ -163,7 +163,7 @@ def test_wrong_requests(controlled, plant, monkeypatch):
         with pytest.raises(fowtio.ModelError, match=text):
             fowtio.state_space(controlled, **options)
     monkeypatch.setitem(sys.modules, "control", None)
-    with pytest.raises(fowtio.ModelError, match="pip install control"):
+    with pytest.raises(fowtio.ModelError, match="needs python-control"):
         plant.to_control()
 
 
@@ -234,7 +234,7 @@ def test_dynamic_mooring_lines(oc4_folder):
     found = fowtio.state_space(model)
     assert_raos(found, fowtio.analyse(model)[0], ["PtfmSurge", "T[1]", "T[2]", "T_a[2]"])
     assert not list(stability_alerts(found.A))
-    # The wave filter once had a resonance above its band, 15 times as high as the peak of the RAO.
+    # The wave filter must have no resonance above its band that exceeds the peak of the RAO.
     # The waves are head seas, so the side-side channels have no RAO to compare with.
     excited = ~np.isin(found.outputs, ["NcIMUTAys", "TwrBsFyt", "TwrBsMxt"])
     gain = np.abs(found.frequency_response(np.arange(0.1, 6, 0.02)))[:, excited]

@@ -15,11 +15,15 @@ def test_every_kind_of_variable_is_read_back(tmp_path):
         attrs={"title": "Fähre", "count": 3},
     )
     path = write_dataset(tmp_path / "data.nc", data)
-    xr.testing.assert_identical(xr.load_dataset(path, engine="h5netcdf"), data)
+    xr.testing.assert_identical(
+        xr.load_dataset(path, engine="h5netcdf"), data.assign_attrs(fowtio_format=1)
+    )
 
 
 def test_rows_fill_the_variables_that_they_name(tmp_path):
     data = xr.Dataset({"psd": (("case", "frequency"), np.arange(6.0).reshape(2, 3)), "depth": 200})
     rows = (data[["psd"]].isel(case=k) for k in range(2))
     path = write_dataset(tmp_path / "data.nc", data.assign(psd=np.nan * data.psd), rows)
-    xr.testing.assert_identical(xr.load_dataset(path, engine="h5netcdf"), data)
+    xr.testing.assert_identical(
+        xr.load_dataset(path, engine="h5netcdf"), data.assign_attrs(fowtio_format=1)
+    )

@@ -172,8 +172,10 @@ def test_an_fmu_names_its_files_and_changes(study, tmp_path):
     model = fowtio.build(study).scaled("NacMass", 1.25)
     fowtio.export_fmu(model, tmp_path / "a.fmu", check=False)
     with zipfile.ZipFile(tmp_path / "a.fmu") as archive:
-        provenance = json.loads(archive.read("resources/fowtio.json"))["provenance"]
+        metadata = json.loads(archive.read("resources/fowtio.json"))
         page = archive.read("documentation/index.html").decode()
+    assert metadata["fowtio_format"] == 1
+    provenance = metadata["provenance"]
     assert provenance["changes"] == {"NacMass": "300000 kg"}
     assert provenance["files"][0] == {
         "path": "a.fowt",

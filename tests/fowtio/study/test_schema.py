@@ -7,7 +7,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-import fowtio
 from fowtio.errors import CaseError, FormatError
 from fowtio.study.schemas.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
 from fowtio.study.schemas.schema import Schema, TableSchema, Value, check_mapping, read_by_schema
@@ -107,18 +106,6 @@ def test_a_table_without_a_count_is_recognised_despite_a_misspelt_column(read):
     assert [(p.line, p.text) for p in boat.problems] == [
         (4, "unknown column Sahre; did you mean Share?")
     ]
-
-
-def test_a_study_of_version_0_4_has_counts_and_the_column_state(oc4_folder, tmp_path):
-    present = (oc4_folder / "oc4.fowt").read_text()
-    old = present.replace("\nCase ", "\nState").replace("\nName ", "\n3 NStates - rows\nName ")
-    assert (old.count("\nState"), old.count("NStates")) == (2, 1)
-    for part in ("input", "linearisation", "reference"):
-        (tmp_path / part).symlink_to(oc4_folder / part)
-    (tmp_path / "old.fowt").write_text(old)
-    study = fowtio.load(tmp_path / "old.fowt")
-    assert [case.name for case in study.cases] == ["white_noise", "operating", "storm"]
-    assert [row.case for row in study.references] == ["white_noise", "operating", "operating"]
 
 
 def test_values_and_tables_are_read_in_si(read, tmp_path):
@@ -257,13 +244,6 @@ def test_reference_page_names_everything():
     assert "| Length | number above 0 (m) | required | length over all |" in page
     assert "| Share | number from 0 to 100 (%) | required | share |" in page
     assert "`CREW`" in page
-
-
-def test_a_study_with_an_entry_of_an_earlier_version_is_still_read(trial, caplog):
-    study = trial()
-    study.write_text(study.read_text().replace("END of study", '"DEFAULT" DirectLin\nEND'))
-    assert [case.name for case in fowtio.load(study).cases] == ["sea"]
-    assert "DirectLin is no longer used" in caplog.text
 
 
 def test_a_surplus_cell_does_not_fill_absent_columns(read):

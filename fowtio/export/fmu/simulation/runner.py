@@ -6,6 +6,7 @@ import json
 import shutil
 import tempfile
 import threading
+import zipfile
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from ctypes import c_double, c_uint32
@@ -22,8 +23,8 @@ from fowtio.export.fmu.blade_pitch import OFFSET_NAMES
 from fowtio.export.fmu.runtime.binary import this_platform
 from fowtio.export.fmu.simulation.discon import SIGNALS, BladedController
 from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.version import check_metadata
 from fowtio.progress import log
-from fowtio_model.reuse import cached_property
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"
@@ -49,15 +50,29 @@ def need_fmpy() -> ModuleType:
     return fmpy
 
 
+def _metadata(path: Path) -> dict[str, Any]:
+    """Return the metadata of an FMU of fowtio; raise FormatError for an unknown format version."""
+    with zipfile.ZipFile(path) as archive:
+        file = zipfile.Path(archive, "resources/fowtio.json")
+        metadata = json.loads(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    check_metadata(path, metadata)
+    return metadata
+
+
 class Runner:
     """An unpacked FMU, used as a context manager.
 
     Each message of the FMU is logged once as a warning, unless it is `silent`.
 
+    Attributes
+    ----------
+    metadata : dict
+        What fowtio wrote into the FMU beside its description; empty for other FMUs.
+
     Raises
     ------
     FormatError
-        The file is no FMU.
+        The file is no FMU, or has the format of a later release of fowtio.
     """
 
     def __init__(self, path: str | Path, *, silent: bool = False) -> None:
@@ -70,7 +85,10 @@ class Runner:
             raise FormatError(path, hint="The file does not exist; check its name and folder")
         try:
             self.description = fmpy.read_model_description(str(path))
+            self.metadata = _metadata(self.path)
             self.folder = fmpy.extract(str(path))
+        except FormatError:
+            raise
         except Exception as error:
             if isinstance(error, OSError) and error.errno and self.path.is_file():  # no space
                 raise OSError(error.errno, error.strerror, tempfile.gettempdir()) from None
@@ -94,12 +112,6 @@ class Runner:
         name = (model.coSimulation or model.modelExchange).modelIdentifier
         file = self.path / "binaries" / platform / f"{name}{fmpy.sharedLibraryExtension}"
         return NativeLibrary(file, "inside the FMU that you named")
-
-    @cached_property
-    def metadata(self) -> dict:
-        """What fowtio wrote into the FMU beside its description; empty for other FMUs."""
-        path = Path(self.folder) / "resources" / "fowtio.json"
-        return json.loads(path.read_text(encoding="utf-8")) if path.is_file() else {}
 
     @property
     def notes(self) -> dict:

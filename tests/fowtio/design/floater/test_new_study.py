@@ -222,7 +222,7 @@ SLIM = (
 
 
 def test_close_modes_of_a_spar_in_operation_are_all_found(made):
-    """Heave, roll and pitch lie within 6 %. The pitch mode was once lost to a distant root."""
+    """Heave, roll and pitch lie within 6 %, so the search for one mode can end at another root."""
     model = fowtio.build(made["spar"].study)
     case = next(case for case in model.source.load_cases if case.name == "below_rated")
     (point,) = solve_operating_points(model, [case], fowtio.Settings())
