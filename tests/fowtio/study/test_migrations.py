@@ -1,12 +1,13 @@
 """A file with a former spelling, or with OpenFAST's habits, says the same as the present form."""
 
+import re
+
 import pytest
 
 from fowtio.design.optimisation.file import OPTIMISATION_FILE
 from fowtio.study.schemas.migrations import MIGRATIONS
 from fowtio.study.schemas.schema import read_by_schema
 from fowtio.study.study_file import STUDY_FILE
-from validation.tools.pages import reference_page
 
 CASES = "--- LOAD CASES ---\nName WindSpeed Turbulence Spectrum Hs Tp\nsea 0 none jonswap 2 8\n"
 # The schema, and a text with a place for the spelling, for each of the `MIGRATIONS`.
@@ -47,9 +48,10 @@ def test_a_former_word_stays_as_it_is_in_another_place(read):
     assert [(row["name"], row["method"]) for row in values["stages"]] == [("cobyla", "slopes")]
 
 
-def test_the_manual_has_no_former_spelling():
-    pages = reference_page(STUDY_FILE) + reference_page(OPTIMISATION_FILE)
-    words = set(pages.replace(",", " ").split())
+def test_the_schemas_have_only_the_present_spellings():
+    """The manual, the written files and the error messages take their words from the schemas."""
+    words = set(re.findall(r"\w+", repr((STUDY_FILE, OPTIMISATION_FILE))))
+    assert words >= {migration.present for migration in MIGRATIONS if migration.present}
     assert not words & {migration.former for migration in MIGRATIONS}
 
 
