@@ -267,8 +267,8 @@ class _Trials:
             # A new constraint that holds begins without slopes, and gets them from Broyden's rule.
             violated = {name for name, slack in zip(self.names, values, strict=True) if slack < 0}
             if np.isfinite(values).all() and violated <= known.keys():
-                slopes = [known.get(name, np.zeros(len(start))) for name in self.names]
-                return start, values, np.transpose(slopes)
+                rows = [known.get(name, np.zeros(len(start))) for name in self.names]
+                return start, values, np.transpose(rows)
 
         steps = self.differences(start, _DIFFERENCE)
         neighbours = np.clip(start + np.diag(steps), *self.scale.bounds)
