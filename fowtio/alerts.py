@@ -293,6 +293,13 @@ def worst_of(alerts: Iterable[Alert]) -> Alert:
     return max(alerts, key=lambda alert: (alert.effect or 0.0, alert.size))
 
 
+def upper_bound(value: float, decimals: int = 1) -> str:
+    """Return a number for "within" or "up to"; it is rounded up, so that the claim is true."""
+    scale = 10**decimals
+    # The inner rounding keeps an exact 5 % at 5.0, although 100 × 0.05 may be slightly more.
+    return f"{-(-round(value * scale, 6) // 1) / scale:z.{decimals}f}"
+
+
 def first_few(names: Iterable[str]) -> str:
     """Return up to three names, and the number of the others."""
     texts = list(names)

@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 import jinja2
 
+from fowtio.alerts import upper_bound
 from fowtio.atomic import write_file
 
 HERE = Path(__file__).resolve().parent
@@ -144,9 +145,9 @@ def describe_fmu(export: dict, simulation: dict) -> str:
         f"The FMU contains the model with its controller. It has {size / 1e6:.1f} MB, and passes"
         f" {passed} of {len(export['checks'])} self-tests. It is then run in the waves of an"
         " OpenFAST record, and in the uniform wind that explains the recorded rotor torque. The"
-        f" standard deviations are within {100 * error:.0f} % of OpenFAST. This figure differs from"
-        " step 3, because only ten minutes are compared, and because the turbulence across the"
-        " rotor is not recorded, so the FMU generates its own."
+        f" standard deviations are within {upper_bound(100 * error)} % of OpenFAST. This figure"
+        " differs from step 3, because only ten minutes are compared, and because the turbulence"
+        " across the rotor is not recorded, so the FMU generates its own."
     )
 
 

@@ -145,6 +145,12 @@ class Curve:
         Shape drawn at each point instead of a line; its outline only if `hollow`.
     low : (n) array, optional
         The area between `low` and `y` is filled with `opacity` instead of a line.
+    name : str
+        What a page calls a curve that has a text in the plot instead of a `label`.
+    is_leader : bool
+        The line only leads from such a curve to its text.
+    case : str
+        The load case to which the curve belongs; a page can show one load case alone.
     """
 
     x: np.ndarray
@@ -157,6 +163,17 @@ class Curve:
     hollow: bool = False
     low: np.ndarray | None = None
     opacity: float = 0.35
+    name: str = ""
+    is_leader: bool = False
+    case: str = ""
+
+
+class Mark(NamedTuple):
+    """A vertical line behind the curves, and the load case to which it belongs, if any."""
+
+    x: float
+    colour: str
+    case: str = ""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -194,8 +211,6 @@ class Panel:
     ----------
     title : str
         Quantity with its unit.
-    marks : sequence of (float, str)
-        Values of x with a vertical line behind the curves, and its colour.
     width : float
         Width of the image [px].
     """
@@ -203,7 +218,7 @@ class Panel:
     title: str
     x: Axis
     plots: Sequence[Plot]
-    marks: Sequence[tuple[float, str]] = ()
+    marks: Sequence[Mark] = ()
     width: float = SMALL
 
     @property

@@ -87,6 +87,8 @@ class HeatMap:
         The meaning of each level of `Shade`.
     remarks : mapping
         A line of text below some groups of rows.
+    cases : mapping
+        The load case of each group of rows that a reader's choice of another one hides.
     """
 
     title: str
@@ -95,6 +97,7 @@ class HeatMap:
     columns: Sequence[str]
     legend: Mapping[str, str]
     remarks: Mapping[str, str] = field(default_factory=dict)
+    cases: Mapping[str, str] = field(default_factory=dict)
 
 
 Block = str | Table | Rows | Bullets | Verbatim | Figures | HeatMap | None
@@ -111,7 +114,7 @@ class Section:
     The supplementary tables of `fold` are collapsed, and are printed only if the reader opens them.
     Assumptions and limits therefore belong in `content`. A section that is not `printed` appears
     only on the screen. A section that belongs to one load case has the name of that `case`; the
-    screen shows one load case at a time.
+    reader can choose to see one load case alone.
     """
 
     title: str

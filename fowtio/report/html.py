@@ -227,7 +227,11 @@ class _Page:
 
     def _table(self, table: Table, kind: str = "Table ") -> Table:
         title, note = self._numbered(kind, table.title), typeset_numbers(table.note)
-        return marked(replace(table, title=title, note=note), self._alerts)
+        row_cases = table.row_cases
+        for column in table.columns:
+            if column.name in ("Load case", "Case"):
+                row_cases = tuple((str(name),) for name in table.column(column.name))
+        return marked(replace(table, title=title, note=note, row_cases=row_cases), self._alerts)
 
     def _figure(self, picture: Picture) -> str:
         title, caption = self._numbered("Figure ", picture.title), typeset_numbers(picture.caption)
@@ -246,7 +250,9 @@ class _Page:
                     groups.setdefault(group, {}).setdefault(row, {})[column] = cell
             parts.append((part_columns, groups))
         template = self._environment.get_template("heat_map.html.j2")
-        html = template.render(parts=parts, legend=heat.legend, remarks=heat.remarks, signs=SIGNS)
+        html = template.render(
+            parts=parts, legend=heat.legend, remarks=heat.remarks, cases=heat.cases, signs=SIGNS
+        )
         return Picture(name="", group="", title=heat.title, caption=heat.caption, html=html)
 
 

@@ -303,8 +303,8 @@ def _annotate(ax: mpl.axes.Axes, panel: Panel, plot: Plot) -> None:
     """Draw the vertical marks of a panel, and the texts and the note of one of its plots."""
     if panel.marks:
         marks = mpl.collections.LineCollection(
-            [[(x, 0), (x, 1)] for x, _ in panel.marks],
-            colors=[colour for _, colour in panel.marks],
+            [[(mark.x, 0), (mark.x, 1)] for mark in panel.marks],
+            colors=[mark.colour for mark in panel.marks],
             linewidths=0.8 * _POINTS,
             linestyles=[_dashes(DASHED)],
             transform=ax.get_xaxis_transform(),

@@ -38,7 +38,7 @@ _MARKERS = {  # relative path data from the centre, for width w, r = w / 2 and d
 
 
 def chart_html(chart: Chart) -> str:
-    """Return a chart for a page. One with texts in a plot cannot be zoomed."""
+    """Return a chart for a page. Texts that are not the names of curves prevent zooming."""
     labels = [curve.label for curve in chart.legend()]
     entries = "".join(
         f'<span><svg width="26" height="14">{_legend_symbol(curve, x=2, y=7)}</svg>'
@@ -56,7 +56,9 @@ def chart_html(chart: Chart) -> str:
         f"--columns: {chart.columns}; --printed: {printed}; "
         f"--narrowest: {0.86 * width:.0f}px; --widest: {max(560, 1.3 * width):.0f}px"
     )
-    static = any(plot.texts for panel in chart.panels for plot in panel.plots)
+    plots = [plot for panel in chart.panels for plot in panel.plots]
+    names = {curve.name for plot in plots for curve in plot.curves}
+    static = any(text not in names for plot in plots for *_, text in plot.texts)
     kind = "chart static" if static else "chart"
     return f'<div class="{kind}">{legend}<div class="panels" style="{fit}">{panels}</div></div>'
 
@@ -125,8 +127,8 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
     width, height = panel.plot_width * _UNITS, plot.height * _UNITS
     paths = [
         f'<path class="mark" d="M{float(panel.x.position(x)) * width:.0f} 0l0 {height:.0f}" '
-        f"{_stroke(colour, width=0.8, dash=DASHED, units=_UNITS)}/>"
-        for x, colour in panel.marks
+        f"{_stroke(colour, width=0.8, dash=DASHED, units=_UNITS)}{_data(case=case)}/>"
+        for x, colour, case in panel.marks
         if panel.x.low <= x <= panel.x.high
     ]
     for curve in plot.curves:
@@ -140,7 +142,8 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
         else:  # a line, broken at its gaps and without the points that do not change its shape
             data = "".join(_polyline(piece[_needed(piece)]) for piece in _pieces(points))
         key = f' data-key="{labels.index(curve.label)}"' if curve.label in labels else ""
-        paths.append(f'<path{key} d="{data}" {_style(curve, _UNITS)}/>')
+        role = ' class="leader"' if curve.is_leader else _data(name=curve.name, case=curve.case)
+        paths.append(f'<path{key} d="{data}" {_style(curve, _UNITS)}{role}/>')
     return (
         f'<svg class="plot"{_box(panel.left, top, panel.plot_width, plot.height)} '
         f'data-y="{_scale(plot.y)}" viewBox="0 0 {width:g} {height:g}">{"".join(paths)}</svg>'
@@ -155,9 +158,12 @@ def _annotations(panel: Panel, plot: Plot, top: float) -> str:
         _text(panel.left + panel.plot_width - 3, top + 12, plot.note, "end"),
     ]
     anchor = "start" if plot.left_aligned else "middle"
+    texts = []
     for x, y, text in plot.texts:
         right, down = _pixels(panel, plot, x, y)
-        parts.append(_text(panel.left + right, top + down + _BASELINE, text, anchor))
+        texts.append(_text(panel.left + right, top + down + _BASELINE, text, anchor))
+    if texts:
+        parts.append(f'<g class="texts">{"".join(texts)}</g>')
     if plot.y.label:
         label = _text(-top - plot.height / 2, FONT_SIZE, plot.y.label)
         parts.append(f'<g transform="rotate(-90)">{label}</g>')
@@ -172,6 +178,10 @@ def _pixels(panel: Panel, plot: Plot, x: np.ndarray | float, y: np.ndarray | flo
 
 def _box(x: float, y: float, width: float, height: float) -> str:
     return f' x="{x:g}" y="{y:g}" width="{width:g}" height="{height:g}"'
+
+
+def _data(**texts: str) -> str:
+    return "".join(f' data-{key}="{escape(text)}"' for key, text in texts.items() if text)
 
 
 def _scale(axis: Axis) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import re
 import textwrap
@@ -14,13 +15,13 @@ from typing import Any
 
 from fowtio.alerts import ATTENTION, SIGNS, Alert, concerning
 
-MARK = SIGNS[ATTENTION]  # of doubtful numbers
+MARK = SIGNS[ATTENTION]  # of rows that an alert concerns, and of negative damping
 ROW = "unit of the row"  # of a column whose units are in the column "Unit"
 
 _NARROW = 9  # characters: headings are not broken into narrower lines
 _NARROWEST_TEXT = 12  # characters: columns of texts are not made narrower
 _SHORT = 24  # characters: texts up to this length are not broken in HTML
-_SMALL, _MEDIUM = 46, 84  # characters in the width of a telephone, and of a tablet or printed page
+_PRINTED = 84  # characters in the width of a printed page
 _UNBROKEN = 16  # rows up to which a printed table stays on one page
 DECIMALS = {
     "m": 3,
@@ -50,8 +51,8 @@ SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
 _SPACE = "\N{NARROW NO-BREAK SPACE}"
 
 
-class Doubtful(float):
-    """A number that a table shows with the `MARK`."""
+class NegativeDamping(float):
+    """A damping ratio that a table shows with the `MARK`."""
 
 
 class Leading(float):
@@ -60,7 +61,7 @@ class Leading(float):
 
 def damping_cell(ratio: float) -> float:
     """Return a damping ratio in per cent. It is marked if it is negative beyond rounding."""
-    return Doubtful(100 * ratio) if ratio < -1e-4 else 100 * float(ratio)
+    return NegativeDamping(100 * ratio) if ratio < -1e-4 else 100 * float(ratio)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -135,6 +136,8 @@ class Table:
         Significant digits beyond which decimals are omitted.
     whole : bool
         The terminal omits no row, because the table holds a verdict or an optimum.
+    row_cases : tuple of tuple of str
+        The load cases to which each row belongs, unless a column "Load case" or "Case" says so.
     """
 
     name: str
@@ -145,6 +148,7 @@ class Table:
     case: str = ""
     digits: int | None = None
     whole: bool = False
+    row_cases: tuple[tuple[str, ...], ...] = ()
 
     def __post_init__(self) -> None:
         for row in self.rows:
@@ -253,26 +257,22 @@ class Table:
         numeric = [self.numeric(k) for k in range(len(self.columns))]
         text = [[_typeset_cell(cell) for cell in row] for row in self.text()]
 
-        # The style sheet rearranges a table that is too wide for a small or a medium screen. Its
-        # cells then need their headings, as the attribute data-name.
-        size = ""  # CSS classes
-        if len(self.columns) > 2 and self.name != "input_files":
-            width = _html_width(self.columns, text)
-            size = " over-medium" if width > _MEDIUM else " over-small" if width > _SMALL else ""
+        # A wide table is printed with narrow headings. On a screen, `tables.js` makes it fit.
+        size = " wide" if _html_width(self.columns, text) > _PRINTED else ""
 
         head = "".join(
             f"<th{_html_class('n' if is_number else '')}>{_html_heading(c)}</th>"
             for c, is_number in zip(self.columns, numeric, strict=True)
         )
-        names = [f' data-name="{escape(c.heading)}"' if size else "" for c in self.columns]
+        row_cases = self.row_cases or [()] * len(self.rows)
         body = "\n".join(
-            f"<tr{_html_class(_row_style(row))}>"
+            f"<tr{_html_class(_row_style(row))}{_html_cases(cases)}>"
             + "".join(
-                f"<td{_html_class(_cell_style(value, cell, is_number))}{name}>{escape(cell)}</td>"
-                for value, cell, is_number, name in zip(values, row, numeric, names, strict=True)
+                f"<td{_html_class(_cell_style(value, cell, is_number))}>{escape(cell)}</td>"
+                for value, cell, is_number in zip(values, row, numeric, strict=True)
             )
             + "</tr>"
-            for values, row in zip(self.rows, text, strict=True)
+            for values, row, cases in zip(self.rows, text, row_cases, strict=True)
         )
 
         if len(self.rows) > _UNBROKEN:
@@ -295,7 +295,7 @@ class Table:
             # Decimals beyond `self.digits` are dropped; the integer part is never rounded.
             whole, _, fraction = text.lstrip("−0").partition(".")
             text = number(value, decimals=min(len(fraction), max(self.digits - len(whole), 0)))
-        return f"{MARK} {text}" if isinstance(value, Doubtful) else text
+        return f"{MARK} {text}" if isinstance(value, NegativeDamping) else text
 
 
 def marked(table: Table, alerts: Sequence[Alert]) -> Table:
@@ -317,14 +317,24 @@ def marked(table: Table, alerts: Sequence[Alert]) -> Table:
             row = tuple(f"{cell} {MARK}" if cell is subject else cell for cell in row)
         rows.append(tuple(row))
     table = replace(table, rows=tuple(rows))
-    if any(map(has_mark, rows)):
-        return replace(table, note=f"{table.note} {MARK} Doubtful; see the alerts.".strip())
-    return table
+    legends = " ".join(f"{MARK} {legend}" for legend in mark_legends([table]))
+    return replace(table, note=f"{table.note} {legends}".strip())
+
+
+def mark_legends(tables: Iterable[Table]) -> list[str]:
+    """Return a sentence for each meaning that the `MARK` has in some tables."""
+    cells = [cell for table in tables for row in table.rows for cell in row]
+    legends = []
+    if any(isinstance(cell, NegativeDamping) for cell in cells):
+        legends.append("Negative damping.")
+    if any(str(cell).endswith(MARK) for cell in cells):
+        legends.append("Doubtful; see the alerts.")
+    return legends
 
 
 def has_mark(row: tuple) -> bool:
-    """Return whether a row of a table has a doubtful cell."""
-    return any(isinstance(cell, Doubtful) or str(cell).endswith(MARK) for cell in row)
+    """Return whether a row of a table has a cell with the `MARK`."""
+    return any(isinstance(cell, NegativeDamping) or str(cell).endswith(MARK) for cell in row)
 
 
 def _unit_heading(column: Column) -> list[str]:
@@ -426,6 +436,10 @@ def _typeset_cell(text: str) -> str:
 
 def _html_class(name: str) -> str:
     return f' class="{name}"' if name else ""
+
+
+def _html_cases(names: Sequence[str]) -> str:
+    return f' data-cases="{escape(json.dumps(names))}"' if names else ""
 
 
 def _html_heading(column: Column) -> str:

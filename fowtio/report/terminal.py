@@ -20,7 +20,7 @@ import numpy as np
 from fowtio.alerts import ERROR, by_cause, first_few, notes_of, with_count
 from fowtio.progress import RESULT, handled_by, log
 from fowtio.report.document import EXPLORER, Block, Bullets, Document, Rows, Verbatim
-from fowtio.report.table import MARK, Table, has_mark, marked
+from fowtio.report.table import MARK, Table, has_mark, mark_legends, marked
 
 _WIDEST, _SCREEN = 120, 45  # characters and lines
 _FEWEST_ROWS, _MOST_ROWS = 3, 32  # of a shortened table or list of alerts
@@ -138,9 +138,11 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
         block for block in document.details or section_blocks if block not in document.summary
     ]
     shown_blocks = document.summary if limit else [*document.summary, *detail_blocks]
+    tables = []
     for block in shown_blocks:
         if isinstance(block, Table):
-            blocks.append(_table(marked(block, document.alerts), width, limit))
+            tables.append(marked(block, document.alerts))
+            blocks.append(_table(tables[-1], width, limit))
         else:
             blocks.append(_block(block, width))
 
@@ -156,7 +158,7 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
 
     footer = [_files(document.files)]
     if limit and not is_part:
-        legend = f"{MARK} marks doubtful results. " if any(MARK in text for text in blocks) else ""
+        legend = "".join(f"{MARK} {sentence} " for sentence in mark_legends(tables))
         count = f" and {with_count(len(notes), 'note')}" if notes else ""
         if notes or detail_blocks or document.parts:
             legend += f"--details prints the full results{count}."

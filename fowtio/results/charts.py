@@ -14,6 +14,7 @@ from fowtio.report.chart import (
     Chart,
     Curve,
     LineStyle,
+    Mark,
     Panel,
     Plot,
     line_style,
@@ -57,6 +58,8 @@ class Curves:
         Natural frequencies [rad/s] by degree of freedom.
     style : int, optional
         Number of its `line_style`; by default its place in a chart.
+    case : str
+        Name of the load case, if the result is that of a single one.
     """
 
     label: str
@@ -66,6 +69,7 @@ class Curves:
     values: np.ndarray
     natural: Mapping[str, float] = field(default_factory=dict)
     style: int | None = None
+    case: str = ""
 
     __repr__ = brief_repr
 
@@ -250,7 +254,7 @@ def _lines(
     curves: Sequence[Curves], values: Sequence[np.ndarray], over: str, width: float = 1.5
 ) -> list[Curve]:
     return [
-        Curve(x=_converted(c.omega, over), y=y, label=c.label, width=width, **style)
+        Curve(x=_converted(c.omega, over), y=y, label=c.label, case=c.case, width=width, **style)
         for c, y, style in zip(curves, values, line_styles(curves), strict=True)
     ]
 
@@ -266,10 +270,14 @@ def _plot(lines: Sequence[Curve], x: Axis, decades: float) -> Plot:
     return Plot(curves=lines, y=log_axis(visible, decades) if x.log else linear_axis(visible))
 
 
-def _marks(curves: Sequence[Curves], channel: str, over: str) -> list[tuple[float, str]]:
+def _marks(curves: Sequence[Curves], channel: str, over: str) -> list[Mark]:
     """Return all natural frequencies of the first result, and the channel's own of each result."""
     dof = CHANNEL_DOFS.get(channel, "")
-    marks = [(omega, PALE) for omega in curves[0].natural.values()]
+    marks = [(omega, PALE, "") for omega in curves[0].natural.values()]
     for result, style in zip(curves, line_styles(curves), strict=True):
-        marks.append((result.natural.get(dof, 0.0), style["colour"]))
-    return [(float(_converted(np.array(w), over)), colour) for w, colour in marks if w > 1e-6]
+        marks.append((result.natural.get(dof, 0.0), style["colour"], result.case))
+    return [
+        Mark(float(_converted(np.array(w), over)), colour, case)
+        for w, colour, case in marks
+        if w > 1e-6
+    ]

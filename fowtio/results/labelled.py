@@ -254,4 +254,5 @@ def _curves(item: LoadCaseResult, values: np.ndarray, style: int, label: str = "
         values=values.copy(),  # a view would keep the transfer functions to all inputs in memory
         natural=dict(zip(modes.names, map(float, modes.frequency), strict=True)),
         style=style,
+        case=item.case.name,
     )

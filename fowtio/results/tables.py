@@ -280,7 +280,12 @@ def _by_point(
         title=title,
         columns=columns("Operating point", *(f"{dof_label(name)} [{unit}]" for name in names)),
         rows=tuple((operating_points.label(p), *map(row.get, names)) for p, row in values.items()),
+        row_cases=tuple(_case_names(operating_points, point) for point in values),
     )
+
+
+def _case_names(operating_points: OperatingPoints, point: OperatingPoint) -> tuple[str, ...]:
+    return tuple(case.name for case in operating_points.cases_by_point.get(point, ()))
 
 
 def natural_periods(operating_points: OperatingPoints, *, without_memory: bool = False) -> Table:
@@ -293,9 +298,10 @@ def natural_periods(operating_points: OperatingPoints, *, without_memory: bool =
     if without_memory:
         headings += " | Period with infinite-frequency added mass [s]"
     closed_loop = any("rotor_speed" in point.system.dofs for point in operating_points.points)
-    rows = []
+    rows, row_cases = [], []
     for point in operating_points.points:
         modes = point.modes
+        row_cases += [_case_names(operating_points, point)] * len(modes.names)
         for k, omega in enumerate(modes.frequency.tolist()):
             cells = [_period(omega), omega / (2 * np.pi), damping_cell(modes.damping_ratio[k])]
             if without_memory:
@@ -313,6 +319,7 @@ def natural_periods(operating_points: OperatingPoints, *, without_memory: bool =
         columns=columns(headings),
         rows=tuple(rows),
         note=note,
+        row_cases=tuple(row_cases),
     )
 
 

@@ -14,9 +14,10 @@ from fowtio.validation.evaluation import MAIN_CHANNELS
 from fowtio.validation.results import MEAN, Validation
 from fowtio.validation.study import StudyValidation
 
-_EXCLUDED, _NOT_RECORDED = "excluded by the study", "not found in the records"
+_EXCLUDED, _NOT_RECORDED = "excluded by the study", "missing in some or all records"
 _NO_WIND_FIELD = "too uncertain without the wind field"
 _IMPORTANT = (*MAIN_CHANNELS, "PtfmSway", "PtfmRoll", "PtfmYaw")
+_MOST_PHRASES = 3  # of one reason; beyond them, the load cases are not told apart
 _MOST_NAMED = 8  # files; the report lists the others
 
 
@@ -53,21 +54,23 @@ def _case_phrases(comparisons: Sequence[Validation]) -> Iterator[str]:
 
 def _channel_phrases(comparisons: Sequence[Validation]) -> Iterator[str]:
     """Yield one phrase for each reason and set of quantities, with its channels and load cases."""
-    gaps: dict[tuple[str, str], dict[str, list[str]]] = {}  # the channels by the title of the case
+    gaps: dict[tuple[str, str], dict[str, list[str]]] = {}  # the titles of the cases by channel
     for comparison in comparisons:
         for channel, quantities, reason in _gaps(comparison):
-            by_case = gaps.setdefault((quantities, reason), {})
-            by_case.setdefault(comparison.title, []).append(channel)
+            by_channel = gaps.setdefault((quantities, reason), {})
+            by_channel.setdefault(channel, []).append(comparison.title)
 
-    for (quantities, reason), by_case in gaps.items():
-        phrase = _named(dict.fromkeys(name for names in by_case.values() for name in names))
-        if quantities:
-            phrase = f"the {quantities} of {phrase}"
-        if len({frozenset(names) for names in by_case.values()}) > 1:
-            phrase += f", each in one or more of {first_few(by_case)}"
-        elif len(by_case) < len(comparisons):
-            phrase += f" in {first_few(by_case)}"
-        yield f"{phrase} ({reason})"
+    for (quantities, reason), by_channel in gaps.items():
+        by_place: dict[str, list[str]] = {}
+        for channel, titles in by_channel.items():
+            place = f" in {first_few(titles)}" if len(titles) < len(comparisons) else ""
+            by_place.setdefault(place, []).append(channel)
+        if len(by_place) > _MOST_PHRASES:
+            every = dict.fromkeys(title for titles in by_channel.values() for title in titles)
+            by_place = {f", each in one or more of {first_few(every)}": list(by_channel)}
+        prefix = f"the {quantities} of " if quantities else ""
+        for place, channels in by_place.items():
+            yield f"{prefix}{_named(channels)}{place} ({reason})"
 
 
 def _gaps(comparison: Validation) -> Iterator[tuple[str, str, str]]:

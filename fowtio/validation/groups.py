@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from math import degrees, isfinite
 
-from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, first_few
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, first_few, upper_bound
 from fowtio.formats.series.channels import WAVE
 from fowtio.report.table import Table, columns
 from fowtio.validation.bands import PHASE
@@ -104,10 +104,12 @@ def group_summary(verdicts: Sequence[GroupVerdict]) -> Iterator[str]:
         if names := [f"the {v.group}" for v in verdicts if v.verdict == verdict]:
             yield f"{words} {joined(names)}."
     if passing := [v for v in verdicts if v.verdict == PASS]:
-        parts = [f"the {v.group} within {percent(v.agrees_within or 0.0)} %" for v in passing]
+        parts = [
+            f"the {v.group} within {upper_bound(100 * (v.agrees_within or 0.0))} %" for v in passing
+        ]
         yield f"In the evaluated results, model and reference agree in {joined(parts)}."
     if phases := [v.phase_within for v in passing if v.phase_within is not None]:
-        yield f"The phases of their RAOs agree within {degrees(max(phases)):.1f}°."
+        yield f"The phases of their RAOs agree within {upper_bound(degrees(max(phases)))}°."
 
 
 def case_line(comparison: Compared) -> str:

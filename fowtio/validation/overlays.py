@@ -25,6 +25,8 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, squared, tension_names
+from fowtio.validation.criteria import NOT_EVALUATED
+from fowtio.validation.differences import importance
 from fowtio.validation.figures import rao_axis, rao_curves
 from fowtio.validation.results import (
     ChannelComparison,
@@ -53,7 +55,10 @@ _MAIN = (  # in the order of their importance
 
 
 def main_channels(comparisons: Sequence[Validation]) -> list[str]:
-    """Return the evaluated channels that designers look at first, or else all that vary."""
+    """Return the evaluated channels that designers look at first, or else all that vary.
+
+    The channel with the worst check is among the first `_PANELS`, which every overview shows.
+    """
     std: dict[str, float] = {}
     for comparison in comparisons:
         for channel in comparison.channels:
@@ -63,7 +68,19 @@ def main_channels(comparisons: Sequence[Validation]) -> list[str]:
     tension = max(tension_names(std), key=std.__getitem__, default="")
     names = [tension if name == _TENSION else name for name in _MAIN]
     varying = (channel.name for comparison in comparisons for channel in comparison.channels)
-    return [name for name in names if name in std] or list(dict.fromkeys(varying))
+    main = [name for name in names if name in std] or list(dict.fromkeys(varying))
+
+    checks = [
+        (comparison, check)
+        for comparison in comparisons
+        for channel in comparison.channels
+        for check in channel.checks
+        if check.verdict != NOT_EVALUATED
+    ]
+    if not checks:
+        return main
+    _, worst = max(checks, key=lambda pair: importance(*pair))
+    return list(dict.fromkeys([*main[: _PANELS - 1], worst.channel, *main]))
 
 
 def overlay_group(comparison: Validation) -> str:

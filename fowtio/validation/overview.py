@@ -68,6 +68,7 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
         cells=cells,
         columns=labels if stage == DECAY else list(dict.fromkeys(c.channel for c in checks)),
         legend=_LEGEND,
+        cases={_name(case): case.title for case in cases},
     )
 
 

@@ -334,7 +334,6 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 def _main_channels(study: StudyValidation) -> Iterator[Section]:
     """Yield for each load case its statistics, RAOs or spectra, phases and time series."""
     program = reference_program(study).partition(" ")[0] or "reference"
-    # The report's selector starts at the first load case, which should be one that fails.
     failing_first = sorted(
         study.comparisons, key=lambda c: (c.evidence.use == CALIBRATION, -c.failures)
     )

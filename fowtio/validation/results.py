@@ -386,7 +386,7 @@ class Validation:
     suffix : str
         Distinguishes several references of one load case.
     unmatched, missing : tuple of str
-        Channels of the files that are not compared, and of the model that the files do not have.
+        Channels of the files that are not compared, and of the model that some or all files lack.
     lacking : tuple of Lack
         What the records have and the model lacks.
     findings : tuple of ChannelFinding

@@ -8,7 +8,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from textwrap import shorten
 
-from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
+from fowtio.alerts import (
+    FAIL,
+    INCONCLUSIVE,
+    PASS,
+    VERDICTS,
+    Verdict,
+    first_few,
+    upper_bound,
+    with_count,
+)
 from fowtio.formats.series.channels import MISMATCH
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
@@ -16,13 +25,7 @@ from fowtio.validation.bands import PHASE
 from fowtio.validation.causes import report as causes
 from fowtio.validation.coverage import not_covered
 from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE, Check
-from fowtio.validation.differences import (
-    Compared,
-    difference_text,
-    importance,
-    percent,
-    relative_difference,
-)
+from fowtio.validation.differences import Compared, difference_text, importance, relative_difference
 from fowtio.validation.explanation import where_it_fails
 from fowtio.validation.groups import group_summary
 from fowtio.validation.hydro_loads import load_causes
@@ -204,8 +207,8 @@ def verdict_remarks(study: StudyValidation) -> list[str]:
     ]:
         cause = "chance or the start" if any(map(_unsettled, validating)) else "chance"
         parts.append(
-            f"The groups that pass also have differences of up to {percent(max(sizes))} % that are"
-            f" attributed to {cause}."
+            f"The groups that pass also have differences of up to {upper_bound(100 * max(sizes))} %"
+            f" that are attributed to {cause}."
         )
     if unsettled := dict.fromkeys(name for c in validating for name in _unsettled(c)):
         parts.append(
@@ -306,7 +309,7 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
         yield "the table is taken as exact; means and phases are not compared"
     yield from (f"{f.subject}: {f.text}" for f in comparison.findings if f.severity == LIMIT)
     if comparison.missing:
-        yield f"the reference lacks {', '.join(comparison.missing)}"
+        yield f"some or all records lack {', '.join(comparison.missing)}"
     if names := shorten(", ".join(comparison.unmatched), 200):
         yield f"no channel of the model is compared with {names}"
 

@@ -312,7 +312,7 @@ def _mapping(comparison: Validation) -> Table:
     note = f"Channels of the files that are not compared: {unmatched}."
     if comparison.missing:
         missing = ", ".join(comparison.missing)
-        note += f" Channels of the model that the files do not have: {missing}."
+        note += f" Channels of the model that some or all files lack: {missing}."
     heading = f"Load case {comparison.title}: channels"
     return table_of("mapping", heading, transposed(rows), note)
 

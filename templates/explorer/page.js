@@ -10,55 +10,86 @@ const SLIDERS = {
   heading: (v) => `${+v.toFixed(1)}°`, speed: (v) => `${+v.toFixed(2)} m/s`, turbulence: (v) => `${+(100 * v).toFixed(1)} %`,
 };
 const named = (d, name) => results[d].find((channel) => channel.name === name);
+// Two designs can have different load cases of one name.
+const CASES = DESIGNS[0].points.map(({ name }, n, all) => (all.findIndex((point) => point.name === name) < n ? `${name} (${n + 1})` : name));
+const FROM_INDEX = new URLSearchParams(location.search).has("index");
 let chosen = 0, points = [], positions = [], position = null, solved = [], operating = [], results = [];
+let chosenMode = "", offered = null; // the name of a mode, and the position to which "Go there" leads
 
 function chooseCase(index, sliders = {}) {
   at("case").value = index;
   points = DESIGNS.map((design) => design.points[index]);
   positions = points.flatMap((point) => [point, ...point.solved].map((s) => s.position));
-  position = (points.map((point) => solvedAt(point, sliders)).find(Boolean) ?? points[0]).position;
-  update();
+  moveTo((points.map((point) => solvedAt(point, { ...point.position, ...sliders })).find(Boolean) ?? points[0]).position);
 }
 
-function moveSlider(name) {
-  const before = position;
-  position = moved(positions, position, name, stops(positions, name)[at(name).value]);
-  update();
-  const others = Object.keys(position).filter((key) => key !== name && position[key] !== before[key]);
-  const labels = others.map((key) => at(key).parentElement.firstChild.textContent.trim().toLowerCase());
-  if (others.length) at("status").textContent += ` Moved to a solved load case: ${labels.join(", ")}.`;
+const sliderValue = (name, v) => (v === points[0].position[name] && points[0].labels[name]) || SLIDERS[name](v);
+
+function moveSlider(name) { // no slider moves another; if the wanted stop needs that, the person decides
+  const wanted = stops(positions, name)[at(name).value];
+  moveTo(slid(positions, position, name, wanted));
+  if (position[name] === wanted) return;
+  offered = moved(positions, position, name, wanted);
+  const words = (key) => `${at(key).parentElement.firstChild.textContent.trim().toLowerCase()} ${sliderValue(key, offered[key])}`;
+  const others = Object.keys(offered).filter((key) => key !== name && offered[key] !== position[key]);
+  at("status").textContent = `The ${words(name)} is not solved with the other values. The nearest solution has ${others.map(words).join(", ")}.`;
+  at("jump").hidden = false;
+}
+
+function chooseChannel(index) {
+  chosen = index;
+  at("channel").value = index;
+  at("rows").rows[index].querySelector("input").checked = true;
+  showPlots();
+}
+
+function writeAddress() {
+  const name = CASES[at("case").value], own = (key) => position[key] === points[0].position[key];
+  const address = new URLSearchParams([["case", name], ...Object.entries(position).filter(([key]) => !own(key)), ["channel", DATA.channels[chosen].name]]);
+  if (chosenMode) address.set("mode", chosenMode);
+  if (location.protocol !== "about:") history.replaceState(null, "", `#${address}`); // a frame without address has none
+  if (at("report")) at("report").search = new URLSearchParams({ ...(FROM_INDEX && { index: "" }), case: name });
+}
+
+function followAddress() {
+  const address = new URLSearchParams(location.hash.slice(1)), index = CASES.indexOf(address.get("case"));
+  const sliders = Object.fromEntries(Object.keys(SLIDERS).filter((name) => address.has(name)).map((name) => [name, Number(address.get(name))]));
+  chosen = Math.max(DATA.channels.findIndex((channel) => channel.name === address.get("channel")), 0);
+  chosenMode = address.get("mode") ?? "";
+  chooseCase(index < 0 ? DATA.start : index, sliders);
+  if (Object.entries(sliders).some(([name, v]) => position[name] !== v)) at("status").textContent = "The sea and wind of this address are not solved, so the load case is shown.";
 }
 
 function showControls() {
-  for (const [name, text] of Object.entries(SLIDERS)) {
+  for (const name of Object.keys(SLIDERS)) {
     const values = name in position ? stops(positions, name) : [];
     at(name).parentElement.hidden = values.length < 2; // the description gives a value that cannot change
     if (!values.length) continue;
-    const own = position[name] === points[0].position[name];
     Object.assign(at(name), { max: values.length - 1, value: values.indexOf(position[name]) });
-    at(name).ariaValueText = at(`${name}-value`).textContent = (own && points[0].labels[name]) || text(position[name]);
+    at(name).ariaValueText = at(`${name}-value`).textContent = sliderValue(name, position[name]);
   }
   for (const group of document.querySelectorAll("fieldset")) group.hidden = !group.querySelector("label:not([hidden])");
   at("restore").hidden = !document.querySelector("fieldset:not([hidden])");
-  at("description").textContent = points[0].description;
-  at("status").textContent = DESIGNS.map((design, d) => (solved[d] ? "" : `${design.title} has no solution here.`)).join(" ");
+  at("description").textContent = (solved.find(Boolean) ?? points[0]).description;
+  at("jump").hidden = true;
+  at("status").textContent = DESIGNS.map((design, d) => (solved[d] ? "" : `${design.title} has no solution here.`)).join(" ").trim();
   const alerts = new Set(DESIGNS.flatMap((design, d) => [...(solved[d]?.alerts ?? []), ...points[d].omitted]));
   at("alerts").hidden = !alerts.size;
   at("alerts").firstElementChild.textContent = `Alerts (${alerts.size})`;
   at("alerts").lastElementChild.replaceChildren(...[...alerts].map((textContent) => Object.assign(document.createElement("li"), { textContent })));
 }
 
-function update() {
+function moveTo(next) {
+  position = next;
   solved = points.map((point) => solvedAt(point, position));
   operating = DESIGNS.map((design, d) => design.operating[solved[d]?.operating]);
   results = DESIGNS.map((design, d) => respond(design, points[d], position));
   showControls();
   showTable();
-  showPlots();
+  chooseChannel(chosen);
   showModes();
   prepareMotion();
-  const address = new URLSearchParams({ case: at("case").value, ...position });
-  if (location.protocol !== "about:") history.replaceState(null, "", `#${address}`); // a frame without address has none
+  writeAddress();
 }
 
 // ---------------------------------------------------------------- table
@@ -70,15 +101,16 @@ function figure(value) {
 
 function makeTable() {
   at("rows").innerHTML = DATA.channels.map((channel, c) =>
-    `<tr><td><label><input type="radio" name="channel" value="${c}"${c === chosen ? " checked" : ""}>${escaped(channel.label)}</label></td><td>${escaped(channel.unit[0])}</td>` +
-    '<td></td><td></td><td></td><td class="wide"></td><td class="wide"></td></tr>').join("");
-  at("rows").addEventListener("change", (event) => { chosen = Number(event.target.value); showPlots(); });
+    `<tr><td><label><input type="radio" name="channel" value="${c}">${escaped(channel.label)}</label></td><td>${escaped(channel.unit[0])}</td>` +
+    `${"<td></td>".repeat(5)}</tr>`).join("");
+  at("channel").append(...DATA.channels.map((channel, c) => new Option(channel.label, c)));
+  for (const id of ["rows", "channel"]) at(id).addEventListener("change", (event) => { chooseChannel(Number(event.target.value)); writeAddress(); });
 }
 
 function showTable() {
   [...at("rows").rows].forEach((row, c) => {
     const [unit, factor] = DATA.channels[c].unit, load = unit.includes("N");
-    row.hidden = !DESIGNS.some((_, d) => named(d, DATA.channels[c].name));
+    row.hidden = at("channel").options[c].hidden = !DESIGNS.some((_, d) => named(d, DATA.channels[c].name));
     ["mean", "std", "maximum", "minimum", "del"].forEach((name, k) => {
       row.cells[k + 2].innerHTML = DESIGNS.map((_, d) => {
         const found = named(d, DATA.channels[c].name);
@@ -96,7 +128,10 @@ function logTicks(low, high) {
   return out.filter((v) => v >= low && v <= high);
 }
 
-function plot(svg, curves, decades) { // curves: {x, y, name, dashed}
+function plot(svg, curves, decades, unit) { // curves: {x, y, name, dashed}
+  const reading = svg.nextElementSibling;
+  reading.textContent = "";
+  svg.onpointermove = svg.onpointerdown = svg.onkeydown = null;
   const width = svg.clientWidth || 600, height = svg.clientHeight || 230, left = 46, bottom = 26, top = 8, right = 8;
   const largest = Math.max(...curves.flatMap((c) => Array.from(c.y)));
   svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
@@ -113,23 +148,35 @@ function plot(svg, curves, decades) { // curves: {x, y, name, dashed}
     curve.x.forEach((f, n) => { if (f >= span[0] && f <= span[1]) path += `${path ? "L" : "M"}${x(f).toFixed(1)} ${y(curve.y[n]).toFixed(1)}`; });
     out += `<path clip-path="url(#${svg.id}-frame)" class="${curve.name} ${curve.dashed ? "waves" : ""}" d="${path}"/>`;
   }
-  svg.innerHTML = out + `<text x="${width - right}" y="${height - bottom - 4}" text-anchor="end">Hz</text>`;
-  svg.onpointermove = (event) => {
-    const f = span[0] * (span[1] / span[0]) ** ((event.offsetX - left) / (width - left - right));
-    if (f < span[0] || f > span[1]) return;
-    const read = curves.filter((c) => !c.dashed).map((c) => {
-      const n = c.x.findIndex((v) => v >= f);
-      return n < 0 ? "" : `<span class="${c.name}">${c.y[n].toPrecision(3)}</span>`;
-    });
-    at("reading").innerHTML = `${f.toPrecision(3)} Hz, ${(1 / f).toPrecision(3)} s: ${read.join(" ")}`;
+  svg.innerHTML = `${out}<text x="${width - right}" y="${height - bottom - 4}" text-anchor="end">Hz</text><line class="cursor" y1="${top}" y2="${top}"/>`;
+
+  // Values are read only at solved frequencies. Each design has its own.
+  const solid = curves.filter((curve) => !curve.dashed), shown = solid[0].x.filter((f) => f >= span[0]);
+  const nearest = (xs, across) => xs.reduce((best, f, n) => (Math.abs(x(f) - across) < Math.abs(x(xs[best]) - across) ? n : best), 0);
+  let here = nearest(shown, width / 2);
+  function read(index) {
+    here = Math.min(Math.max(index, 0), shown.length - 1);
+    const across = x(shown[here]);
+    for (const [name, v] of Object.entries({ x1: across, x2: across, y2: height - bottom })) svg.lastElementChild.setAttribute(name, v);
+    reading.innerHTML = solid.map((curve) => {
+      const n = nearest(curve.x, across), f = curve.x[n];
+      const digits = (v) => (v < 1e-3 ? v.toExponential(2) : figure(v));
+      const size = curve.y[n] < range[0] ? `below ${digits(range[0])}` : digits(curve.y[n]); // small values are stored coarsely
+      return `<span class="${curve.name}">${f.toPrecision(4)} Hz, ${(1 / f).toPrecision(4)} s: <b>${size}</b> ${escaped(unit)}</span>`;
+    }).join("<br>");
+  }
+  svg.onpointermove = svg.onpointerdown = (event) => read(nearest(shown, event.clientX - svg.getBoundingClientRect().left));
+  svg.onkeydown = (event) => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (step) { read(here + step); event.preventDefault(); }
   };
 }
 
 function showPlots() {
   const channel = DATA.channels[chosen], [unit, factor] = channel.unit;
-  at("channel").textContent = channel.label;
-  at("spectrum-unit").textContent = `[${/[ /]/.test(unit) ? `(${unit})` : unit}²/Hz]; dashed: from waves`;
-  at("transfer-unit").textContent = `[${unit}/m]`;
+  const grouped = /[ /]/.test(unit) ? `(${unit})` : unit, [densityUnit, transferUnit] = [`${grouped}²/Hz`, `${grouped}/m`];
+  at("spectrum-unit").textContent = `[${densityUnit}]; dashed: from waves`;
+  at("transfer-unit").textContent = `[${transferUnit}]`;
   const curves = (key, scale, extra) => DESIGNS.flatMap((design, d) => {
     const found = named(d, channel.name);
     if (!found) return [];
@@ -137,6 +184,6 @@ function showPlots() {
     return [{ x, y: found[key].map((v) => v * scale), name: COLOURS[d], ...extra }];
   });
   const density = factor ** 2 * 2 * Math.PI;
-  plot(at("spectrum"), [...curves("spectrum", density), ...curves("fromWaves", density, { dashed: true })], 5);
-  plot(at("transfer"), curves("transfer", factor), 3.5);
+  plot(at("spectrum"), [...curves("spectrum", density), ...curves("fromWaves", density, { dashed: true })], 5, densityUnit);
+  plot(at("transfer"), curves("transfer", factor), 3.5, transferUnit);
 }

@@ -33,6 +33,12 @@ function moved(positions, from, name, value) { // the solved position with this 
   return positions.filter((to) => to[name] === value).reduce((best, to) => (distance(to) < distance(best) ? to : best));
 }
 
+function slid(positions, from, name, value) { // the solved position nearest to this value on the way there, with the other sliders fixed
+  const direction = Math.sign(value - from[name]), gap = (to) => Math.abs(to[name] - value);
+  const reachable = positions.filter((to) => Math.sign(to[name] - from[name]) === direction && Object.keys(from).every((key) => key === name || to[key] === from[key]));
+  return reachable.reduce((best, to) => (best === from || gap(to) < gap(best) ? to : best), from);
+}
+
 function respond(design, point, ...sliders) { // statistics and spectra by channel; sliders not given are those of the load case
   const solved = solvedAt(point, Object.assign({}, point.position, ...sliders));
   if (!solved) return [];

@@ -37,15 +37,61 @@ function harmonics({ omega, weight }, spectrum, depth) {
   });
 }
 
-function platformMotion(d, time, enlarged) { // about the mean position: m and rad
-  const out = [0, 0, 0, 0, 0, 0], mode = Number(at("motion").value);
-  if (mode < 0) {
-    for (const [k, omega, size, phase] of motions[d]) out[k] += enlarged * size * Math.cos(omega * time + phase);
-    return atOrigin(out, DESIGNS[d].scene);
+const PLATFORM = ["surge", "sway", "heave", "roll", "pitch", "yaw"];
+const MODE_SIZE = 0.06; // the largest displacement in a mode, in rotor radii
+const modeOf = (d) => operating[d]?.modes.find((mode) => mode.name === chosenMode);
+
+function seaMotion(d, time, enlarged) { // of the platform about its mean position: m and rad
+  const out = [0, 0, 0, 0, 0, 0];
+  for (const [k, omega, size, phase] of motions[d]) out[k] += enlarged * size * Math.cos(omega * time + phase);
+  return atOrigin(out, DESIGNS[d].scene);
+}
+
+function modeMotion(mode, phase, size) { // a function that gives the displacement of a degree of freedom
+  return (dof) => { const [re, im] = mode.shape[dof] ?? [0, 0]; return size * (re * Math.cos(phase) - im * Math.sin(phase)); };
+}
+
+function modeSize(d, mode) { // the factor on a shape with which it moves the drawing by MODE_SIZE
+  const { scene } = DESIGNS[d];
+  mode.largest ??= [0, Math.PI / 2].reduce((largest, phase) => {
+    const q = modeMotion(mode, phase, 1e-4), bend = bending(scene, operating[d].pitch, q, 0), pose = PLATFORM.map(q);
+    return scene.panels.reduce((most, { part, corners: [corner] }) => Math.max(most, 1e4 * Math.hypot(...minus(turned(bend(corner, part), pose), corner))), largest);
+  }, 1); // the largest component of a shape is 1, so a motion that is not drawn does not inflate the others
+  return MODE_SIZE * scene.radius / mode.largest;
+}
+
+function along(values, fraction) { // interpolates between equally spaced values
+  const place = Math.min(Math.max(fraction, 0), 1) * (values.length - 1), n = Math.min(Math.floor(place), values.length - 2);
+  return values[n] + (place - n) * (values[n + 1] - values[n]);
+}
+
+function bending(scene, pitch, q, angle) { // a function that moves a point with tower, nacelle and blades; the rotor has turned by an angle
+  const { base, top, tower, topSlope, blade } = scene.bending, { apex, shaft, reference } = scene;
+  const sum = (side, shape) => q(`tower_${side}1`) * shape(`tower_${side}1`) + q(`tower_${side}2`) * shape(`tower_${side}2`);
+  const sway = (z) => ["fa", "ss"].map((side) => sum(side, (name) => along(tower[name], (z - base) / (top - base))));
+  const towerTop = [reference[0], reference[1], top], [foreAft, sideSide] = ["fa", "ss"].map((side) => sum(side, (name) => topSlope[name]));
+  const ofTop = [...sway(top), 0, -sideSide, foreAft, q("nacelle_yaw")];
+  const onTop = (point) => turned(minus(point, towerTop), ofTop).map((v, i) => v + towerTop[i]);
+  const upwards = [0, 0, 1].map((v, i) => v - shaft[2] * shaft[i]), quarterTurn = cross(shaft, upwards);
+
+  function onRotor(corner) {
+    const point = spun(corner, scene, angle + q("drivetrain")), arm = minus(point, apex);
+    const azimuth = Math.atan2(dot(arm, quarterTurn), dot(arm, upwards)), [c, s] = [Math.cos(azimuth), Math.sin(azimuth)];
+    const span = Math.hypot(...cross(shaft, arm)) / scene.radius, deflection = [0, 0];
+    for (const [name, shapes] of Object.entries(blade)) {
+      const size = q(`${name}_collective`) + c * q(`${name}_cosine`) + s * q(`${name}_sine`);
+      shapes.forEach((shape, k) => { deflection[k] += size * along(shape, span); });
+    }
+    // The shapes turn with the blade pitch. Their second direction is against the rotation.
+    const out = deflection[0] * Math.cos(pitch) + deflection[1] * Math.sin(pitch), back = deflection[1] * Math.cos(pitch) - deflection[0] * Math.sin(pitch);
+    return point.map((v, i) => v + out * shaft[i] + back * (s * upwards[i] - c * quarterTurn[i]));
   }
-  const shown = operating[d].modes[mode];
-  if (shown) shown.shape.forEach(([re, im], k) => { out[k] = 3 * enlarged * (re * Math.cos(time * 1.2) - im * Math.sin(time * 1.2)); });
-  return out;
+  return (corner, part) => {
+    if (part === "hull") return corner;
+    if (part !== "tower") return onTop(part === "rotor" ? onRotor(corner) : corner);
+    const [x, y] = sway(corner[2]);
+    return [corner[0] + x, corner[1] + y, corner[2]];
+  };
 }
 
 const turned = ([x, y, z], [a, b, c, roll, pitch, yaw]) => [
@@ -71,8 +117,8 @@ function prepareScene(scene) { // the panels of all parts, each with four corner
 }
 
 function spun(point, { apex, shaft }, angle) { // about the shaft, by Rodrigues' formula
-  const arm = minus(point, apex), side = cross(shaft, arm), [c, s] = [Math.cos(angle), Math.sin(angle)], along = dot(shaft, arm) * (1 - c);
-  return arm.map((v, i) => apex[i] + v * c + side[i] * s + shaft[i] * along);
+  const arm = minus(point, apex), side = cross(shaft, arm), [c, s] = [Math.cos(angle), Math.sin(angle)], axial = dot(shaft, arm) * (1 - c);
+  return arm.map((v, i) => apex[i] + v * c + side[i] * s + shaft[i] * axial);
 }
 
 function drawDesign(paint, design, d, box, colour) {
@@ -90,11 +136,14 @@ function drawDesign(paint, design, d, box, colour) {
     paint.strokeStyle = stroke; paint.lineWidth = width; paint.stroke();
   };
   const enlarged = Number(at("scale").value), mean = atOrigin(DOFS.map((name) => named(d, name)?.mean ?? 0), scene);
-  const motion = platformMotion(d, view.time, enlarged), pose = motion.map((v, k) => v + mean[k]), angle = point.rotating ? view.time * 1.1 : 0;
-  const faces = visibleFaces(scene.panels, (corner, part) => to(turned(part === "rotor" ? spun(corner, scene, angle) : corner, pose)));
+  const mode = modeOf(d), angle = point.rotating ? view.time * (mode ? 0.3 : 1.1) : 0;
+  const q = mode ? modeMotion(mode, 2.4 * view.time, enlarged * modeSize(d, mode)) : () => 0;
+  const motion = at("motion").value ? PLATFORM.map(q) : seaMotion(d, view.time, enlarged);
+  const pose = motion.map((v, k) => v + mean[k]), bend = bending(scene, point.pitch, q, angle);
+  const faces = visibleFaces(scene.panels, (corner, part) => to(turned(bend(corner, part), pose)));
   drawLines(point, motion, line, colour);
   drawFaces(paint, faces.filter((face) => face.wet), colour);
-  if (at("motion").value === "-1") drawWaves(paint, to, reach, colour, enlarged); else drawStill(paint, to, reach, colour);
+  if (at("motion").value) drawStill(paint, to, reach, colour); else drawWaves(paint, to, reach, colour, enlarged);
   paint.setLineDash([5, 4]);
   for (const curve of scene.outline) line(curve.map((p) => turned(p, pose)), colour("soft"), 1);
   paint.setLineDash([]);
@@ -142,7 +191,7 @@ function drawLines(point, motion, line, colour) {
 }
 
 function drawWaves(paint, to, reach, colour, enlarged) {
-  const along = (position.heading ?? 0) * Math.PI / 180, [c, s] = [Math.cos(along), Math.sin(along)], strips = 36;
+  const heading = (position.heading ?? 0) * Math.PI / 180, [c, s] = [Math.cos(heading), Math.sin(heading)], strips = 36;
   const station = (j) => -reach + 2 * reach * j / strips;
   const elevation = Array.from({ length: strips + 1 }, (_, j) => swell.reduce(
     (sum, [omega, k, size, phase]) => sum + enlarged * size * Math.cos(omega * view.time - k * station(j) + phase), 0));
@@ -191,10 +240,14 @@ function listenToView() {
   label();
 }
 
-function showModes() {
-  const before = at("motion").value, modes = (operating.find(Boolean)?.modes ?? []).map((m, i) => `<option value="${i}">${escaped(m.label)}, ${m.period.toFixed(1)} s, damping ${(100 * m.damping).toFixed(1)} %</option>`);
-  at("motion").innerHTML = `<option value="-1">in this sea and wind</option>${modes.join("")}`;
-  at("motion").value = before && Number(before) < modes.length ? before : "-1";
+function showModes() { // a mode is known by its name, because its place changes with the load case
+  const modes = operating.find(Boolean)?.modes ?? [], mode = modes.find(({ name }) => name === chosenMode);
+  const speed = (period) => (period < 5 ? `${(1 / period).toPrecision(3)} Hz` : `${period.toFixed(1)} s`);
+  at("motion").replaceChildren(new Option("in this sea and wind", ""), ...modes.map((m) => new Option(`${m.label}, ${speed(m.period)}, damping ${(100 * m.damping).toFixed(1).replace("-", "−")} %`, m.name)));
+  at("motion").value = mode?.name ?? "";
+  at("motion-note").textContent = !mode ? `${chosenMode ? "This load case lacks the chosen mode. " : ""}Only the platform's motion is drawn.`
+    : mode.drawn ? "The size and the speed of a mode are not to scale."
+      : "The part that leads this mode is not drawn; only platform, tower and rotor move.";
 }
 
 DESIGNS.forEach((design) => prepareScene(design.scene));
@@ -202,12 +255,15 @@ at("designs").hidden = DESIGNS.length < 2;
 at("designs").innerHTML = DESIGNS.map((d, k) => `<span class="design ${COLOURS[k]}"></span>`).join("");
 [...at("designs").children].forEach((item, k) => { item.textContent = DESIGNS[k].title; });
 at("duration").textContent = [...new Set(DESIGNS.map((design) => `${design.duration} s`))].join(" and ");
-at("case").append(...DESIGNS[0].points.map((point, index) => new Option(point.name, index)));
+at("case").append(...CASES.map((name, index) => new Option(name, index)));
+at("index").hidden = !FROM_INDEX;
 makeTable();
 listenToView();
 at("controls").addEventListener("input", ({ target }) => (target.id === "case" ? chooseCase(target.value) : moveSlider(target.id)));
 at("restore").addEventListener("click", () => chooseCase(at("case").value));
+at("jump").addEventListener("click", () => moveTo(offered));
+at("motion").addEventListener("change", () => { chosenMode = at("motion").value; showModes(); writeAddress(); });
 addEventListener("resize", showPlots);
-const start = Object.fromEntries([...new URLSearchParams(location.hash.slice(1))].map(([name, value]) => [name, Number(value)]));
-chooseCase(start.case in DESIGNS[0].points ? start.case : DATA.start, start);
+addEventListener("hashchange", followAddress);
+followAddress();
 draw(performance.now());

@@ -16,13 +16,18 @@ from fowtio.formats.openfast.linearisation import is_numbered, root_name, system
 from fowtio.formats.text import find_paths
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.quantities import dof_label
-from fowtio.results.report.campbell import Campbell, condition_label, tracked
+from fowtio.results.report.campbell import Campbell, campbell_of_modes, condition_label
 from fowtio.study.turbine.lin_deck import deck_second_order
 from fowtio.study.turbine.lin_files import IDLING, WIND_TOLERANCE, has_euler_angles, have_same_speed
 from fowtio_model.describe import brief_repr
 from fowtio_model.turbine.linearisation import mbc as transformation
 from fowtio_model.turbine.linearisation.load_inputs import LoadInputs
-from fowtio_model.turbine.linearisation.modes import STANDSTILL, NamedModes, state_space_modes
+from fowtio_model.turbine.linearisation.modes import (
+    STANDSTILL,
+    NamedModes,
+    named_by_track,
+    state_space_modes,
+)
 from fowtio_model.turbine.linearisation.state_space import Linearisation
 from fowtio_model.turbine.linearisation.turbine import SecondOrder, in_model_axes, second_order
 
@@ -111,14 +116,15 @@ def mbc(files: str | Path | Sequence[str | Path], *, progress: Progress | None =
     >>> result.points[0].state_space.A, result.campbell.names
     """
     groups = _operating_points(_read([files] if isinstance(files, str | Path) else files))
-    points = tuple(_averaged(records) for records in groups)
+    averages = [_averaged(records) for records in groups]
+    modes = named_by_track([p.modes for p in averages])
+    points = tuple(replace(p, modes=m) for p, m in zip(averages, modes, strict=True))
     alerts = [a for p, g in zip(points, groups, strict=True) for a in _alerts(p, g[0])]
     speeds = [(p.wind_speed, p.state_space.rotor_speed) for p in points]
     operating = [abs(rotor_speed) >= IDLING for _, rotor_speed in speeds]
-    modes = [p.modes for p in points]
     return MbcResult(
         points=points,
-        campbell=tracked("Linearisation", points[0].blades, speeds, operating, modes),
+        campbell=campbell_of_modes("Linearisation", points[0].blades, speeds, operating, modes),
         alerts=tuple(dict.fromkeys([*alerts, *_mixed_models(points)])),
     )
 

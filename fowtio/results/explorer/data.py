@@ -23,13 +23,21 @@ from fowtio.results.explorer.variations import Variations, slider_labels
 from fowtio.results.inputs import origin, provenance_of
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.study_results import StudyResults
-from fowtio.results.tables import conditions_label
+from fowtio.results.tables import conditions_label, main_headings
 from fowtio_model.conventions import PLATFORM_DOFS
-from fowtio_model.dynamics.dofs import reindex
+from fowtio_model.dynamics.modes import leading_dof
+from fowtio_model.interpolation import interpolate
 from fowtio_model.loads.channels import MOTION_CHANNELS
 from fowtio_model.mooring.system import line_profiles, mooring_state
+from fowtio_model.turbine.structure.blade import BLADE_MODES, BladeModes
+from fowtio_model.turbine.structure.kinematics import RIGID_ROTOR_DOFS, ROTOR_DOFS
+from fowtio_model.turbine.structure.tower import TOWER_MODES, polynomial
+from fowtio_model.turbine.structure.turbine import TurbineStructure
 
-_PLOTTED = 110  # frequencies in the plots, in addition to the natural frequencies
+_EVEN, _PLOTTED = 70, 140  # frequencies in the plots: evenly spread over the grid, and at most
+_PLOT_TOLERANCE = 0.02  # relative error of a magnitude between them, at which no more are added
+_SHAPE_STATIONS = np.linspace(0, 1, 13)  # fractions of tower and blade
+_DRAWN = (*RIGID_ROTOR_DOFS, *ROTOR_DOFS)
 _STEP = np.array([0.5] * 3 + [0.01] * 3)  # m, rad: of the platform, for shapes of moved lines
 _LINE_POINTS = 31
 _LETTERS = np.array([*(string.ascii_letters + string.digits + "+/")], dtype="S1")
@@ -60,6 +68,7 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
     group_data = []
     # The page stores each pair of operating point and frequency grid once, from its first result.
     first_results: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
+    plotted: dict[tuple[OperatingPoint, bytes], np.ndarray] = {}
     known_results = (
         {item.case: item for item in operating_points.case_results}
         if isinstance(operating_points, Results)
@@ -90,13 +99,15 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
                 omitted.append(f"Omitted: {result.case.name}. {' '.join(errors)}")
                 continue
             key = result.point, result.omega.tobytes()
-            first_results.setdefault(key, result)
+            if key not in first_results:
+                first_results[key], plotted[key] = result, _plotted(result)
             solved.append(
                 {
                     "position": group[result.case],
                     "operating": list(first_results).index(key),
                     "alerts": list(dict.fromkeys(map(str, case_alerts))),
-                    **_response(result),
+                    "description": conditions_label(result.case),
+                    **_response(result, plotted[key]),
                 }
             )
         group_data.append(_description(group) | {"solved": solved, "omitted": omitted})
@@ -106,7 +117,9 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
         "settings": operating_points.settings,
         "duration": operating_points.settings.duration,
         "points": group_data,
-        "operating": [_operating_point(r, lines[r.point]) for r in first_results.values()],
+        "operating": [
+            _operating_point(r, plotted[key], lines[r.point]) for key, r in first_results.items()
+        ],
         "scene": _scene(model),
     }
 
@@ -143,13 +156,11 @@ def _description(group: Variations) -> dict[str, Any]:
     }
 
 
-def _response(result: LoadCaseResult) -> dict[str, Any]:
-    """Return the statistics of a load case, and its spectra for the plots and the animation."""
+def _response(result: LoadCaseResult, plotted: np.ndarray) -> dict[str, Any]:
+    """Return the statistics of a load case, and its spectra at the `plotted` frequencies."""
     statistics, channels = result.statistics, result.channels
-    plotted = _plotted(result)
     waves = result.response.excitation.wave_spectrum
-    main_heading = waves.max(axis=1).argmax()
-    rao = channels.to_wave[main_heading][plotted].T
+    rao = _main_rao(result)[plotted].T
     phase = dict(zip(channels.names, np.angle(rao), strict=True))
     platform = [MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS]
     motion_phases = [phase.get(name, np.zeros(len(plotted))) for name, _ in platform]
@@ -177,18 +188,39 @@ def _response(result: LoadCaseResult) -> dict[str, Any]:
     return data
 
 
+def _main_rao(result: LoadCaseResult) -> np.ndarray:
+    """Return the RAOs (frequencies, channels) for the heading with the most wave energy."""
+    return result.channels.to_wave[main_headings(result)[0]]
+
+
 def _plotted(result: LoadCaseResult) -> np.ndarray:
-    """Return indices into the frequency grid, including those of the resonance peaks."""
-    even = np.linspace(0, len(result.omega) - 1, _PLOTTED).round().astype(int)
+    """Return the indices of the frequencies through which the page draws its curves.
+
+    An even selection with the resonances is refined where the lines between its points miss an RAO
+    or a spectrum most, such as in the notch beside the heave resonance.
+    """
+    even = np.linspace(0, len(result.omega) - 1, _EVEN).round().astype(int)
     peaks = np.abs(result.omega - result.point.modes.frequency[:, None]).argmin(axis=1)
-    return np.union1d(even, peaks)
+    chosen = np.union1d(even, peaks)
+
+    magnitudes = np.hstack([np.abs(_main_rao(result)), np.sqrt(np.abs(result.spectra))])
+    floor = 0.01 * magnitudes.max(axis=0) + 1e-9  # smaller values and rounding errors do not count
+    x, y = np.log(result.omega), np.log(np.maximum(magnitudes, floor))
+    while len(chosen) < _PLOTTED:
+        error = np.abs(interpolate(x, x[chosen], y[chosen]) - y).max(axis=1)
+        if error.max() < _PLOT_TOLERANCE:
+            break
+        chosen = np.sort(np.append(chosen, error.argmax()))
+    return chosen
 
 
 def _rounded(values: np.ndarray) -> list[float]:
     return [float(f"{value:.5g}") for value in values]
 
 
-def _operating_point(result: LoadCaseResult, lines: dict[str, Any] | None) -> dict[str, Any]:
+def _operating_point(
+    result: LoadCaseResult, plotted: np.ndarray, lines: dict[str, Any] | None
+) -> dict[str, Any]:
     """Return the channels, frequencies, natural modes and mooring shapes for the explorer page.
 
     The page stores them once for all results with the same operating point and frequency grid.
@@ -196,26 +228,45 @@ def _operating_point(result: LoadCaseResult, lines: dict[str, Any] | None) -> di
     return {
         "channels": result.statistics.names,
         "units": result.statistics.units,
-        "omega": _rounded(result.omega[_plotted(result)]),
+        "omega": _rounded(result.omega[plotted]),
         "rotating": result.case.wind_speed > 0 and result.case.parked is None,
+        "pitch": _blade_pitch(result),
         "modes": _modes(result.point),
         "lines": lines,
     }
 
 
+def _blade_pitch(result: LoadCaseResult) -> float:
+    """Return the mean blade pitch [rad], with which the directions of the blade modes turn."""
+    point, parked = result.point, result.case.parked
+    if parked or not point.wind_speed:
+        return (parked or result.model.standstill).blade_pitch
+    controls = point.turbine.controls
+    return point.mean_offset.get("blade_pitch", controls.point if controls else 0.0)
+
+
 def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
-    """Return name, period [s], damping ratio and platform motion of the modes."""
+    """Return name, period [s], damping ratio and shape of the modes.
+
+    A shape has the real and imaginary parts of the motions that the page can draw. A mode is not
+    `drawn` if it is named after another one, such as the bending of the hull or a damper.
+    """
     modes = point.modes
-    shapes = reindex(modes.shape.T, point.system.dofs, PLATFORM_DOFS)
     return [
         {
+            "name": name,
             "label": dof_label(name),
             "period": 2 * np.pi / frequency,
             "damping": damping,
-            "shape": [[motion.real, motion.imag] for motion in shape],
+            "drawn": leading_dof(name) in _DRAWN,
+            "shape": {
+                dof: _rounded(np.array([motion.real, motion.imag]))
+                for dof, motion in zip(point.system.dofs, shape, strict=True)
+                if dof in _DRAWN and abs(motion) > 1e-5
+            },
         }
         for name, frequency, damping, shape in zip(
-            modes.names, modes.frequency, modes.damping_ratio, shapes, strict=True
+            modes.names, modes.frequency, modes.damping_ratio, modes.shape.T, strict=True
         )
     ]
 
@@ -241,7 +292,12 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
 def _scene(model: Model) -> dict[str, Any]:
     """Return the geometry [m]; each surface has the x, y and z (3, corners) of its panels."""
     scene = model_scene(model)
-    surfaces = {"hull": scene.hull, "tower": scene.tower, "rotor": scene.rotor}
+    surfaces = {
+        "hull": scene.hull,
+        "tower": scene.column,
+        "nacelle": scene.nacelle,
+        "rotor": scene.rotor,
+    }
     return {
         "surfaces": {n: encoded(p.reshape(-1, 3).T) for n, p in surfaces.items() if len(p)},
         "outline": [line.round(2) for line in scene.shape.outline],
@@ -251,4 +307,26 @@ def _scene(model: Model) -> dict[str, Any]:
         "apex": scene.apex,
         "shaft": scene.shaft,
         "radius": model.rotor.diameter / 2,
+        "bending": _bending(model.structure),
+    }
+
+
+def _bending(structure: TurbineStructure) -> dict[str, Any]:
+    """Return the shapes by which the page bends tower and blades, at the `_SHAPE_STATIONS`.
+
+    Those of the tower (modes, stations) run from its base to its top. Those of a blade (modes,
+    2, stations) run from the apex to the tip, out of the rotor plane and in it at zero pitch.
+    """
+    tower, blade = structure.tower, structure.blade
+    radii = _SHAPE_STATIONS * structure.rotor.diameter / 2
+    of_blade = blade.modes_at(radii) if blade else BladeModes.rigid(len(radii))
+    (top_slope,) = polynomial(tower.modes, [1.0], derivative=1) / tower.length
+    return {
+        "base": tower.base_height,
+        "top": tower.top_height,
+        "tower": dict(
+            zip(TOWER_MODES, polynomial(tower.modes, _SHAPE_STATIONS).T.round(4), strict=True)
+        ),
+        "topSlope": dict(zip(TOWER_MODES, _rounded(top_slope), strict=True)),
+        "blade": dict(zip(BLADE_MODES, of_blade.shape.T.round(4), strict=True)),
     }

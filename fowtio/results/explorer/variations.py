@@ -1,12 +1,12 @@
 """The load cases at which the explorer's sliders stop.
 
-The page does not interpolate. Wave height and period are varied together; every other quantity is
+The page does not interpolate. The quantities of the sea are varied together; those of the wind are
 varied alone about a load case of the study.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import product
 
@@ -18,15 +18,16 @@ from fowtio.analysis.wind import turbulence_intensity
 from fowtio_model.environment.sea import SeaState, default_gamma
 from fowtio_model.hydro.coefficients import headings_cover
 
-HEIGHTS = (1.0, 2.0, 3.0, 4.0, 6.0, 8.0, 10.0, 12.0, 14.0)  # m
-PERIODS = (5.0, 6.0, 8.0, 10.0, 12.0, 14.0, 17.0, 20.0)  # s
+HEIGHTS = (2.0, 4.0, 6.0, 8.0, 11.0, 14.0)  # m
+PERIODS = (6.0, 8.0, 10.0, 12.0, 14.0, 17.0)  # s
 MAX_STEEPNESS = 1 / 15  # Hs over the deep-water wavelength at Tp; DNV-RP-C205, section 3.5.4
-GAMMAS = (1.0, 2.0, 3.3, 5.0)
-HEADINGS = tuple(range(-135, 181, 45))  # deg
+GAMMAS = (1.0, 3.3)
+HEADINGS = (0, 45, 90, 135, 180)  # deg
 OPERATING_SPEEDS = tuple(range(6, 25, 2))  # m/s
 PARKED_SPEEDS = (10, 20, 30, 40, 50)  # m/s
 INTENSITIES = (0.06, 0.1, 0.14, 0.2)
 MAX_VARIED = 4  # load cases; the variations of each add up to 2.5 MB to the page
+_LONGEST_IN_BASIN = 10 / 3  # s, of the peak periods
 EXAMPLE_SEA = SeaState(significant_height=3.0, peak_period=10.0, gamma=2.0)
 
 Position = dict[str, float]
@@ -89,23 +90,28 @@ def _position(model: Model, case: LoadCase) -> Position:
 def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Position]:
     """Yield the slider values of each variation of a load case from its `initial` position.
 
-    Wave height and period vary together, unless the rotor needs a closed-loop simulation in
-    turbulence. Other sliders vary alone.
+    The sliders of the sea are combined in every way, unless each position needs a closed-loop
+    simulation of the rotor in turbulence. Then they vary alone, as those of the wind always do.
     """
-    simulated = model.closed_loop and case.parked is None and bool(initial.get("turbulence"))
+    sizes: list[Position] = [{}]
     if "height" in initial:
-        for height, period in _seas(initial["height"], initial["period"], model.gravity):
-            if not simulated or height == initial["height"] or period == initial["period"]:
-                yield {"height": height, "period": period}
-    stops: dict[str, Sequence[float]] = {
-        "gamma": GAMMAS,
-        "heading": [h for h in HEADINGS if headings_cover(model.hydro, np.radians(h))],
-        "speed": _wind_speeds(model, case),
-        "turbulence": INTENSITIES,
-    }
-    for name, values in stops.items():
-        if name in initial:  # this slider applies to the load case
-            yield from ({name: float(value)} for value in values)
+        seas = _seas(initial["height"], initial["period"], model.gravity)
+        sizes = [{"height": height, "period": period} for height, period in seas]
+
+    def stops(name: str, values: Iterable[float]) -> list[Position]:
+        """Return the positions of one slider; an empty one if it does not apply to the case."""
+        if name not in initial:
+            return [{}]
+        return [{name: float(value)} for value in sorted({initial[name], *values})]
+
+    headings = (h for h in HEADINGS if headings_cover(model.hydro, np.radians(h)))
+    simulated = model.closed_loop and case.parked is None and bool(initial.get("turbulence"))
+    for heading, gamma, size in product(stops("heading", headings), stops("gamma", GAMMAS), sizes):
+        sea = size | gamma | heading
+        if not simulated or sum(value != initial[name] for name, value in sea.items()) == 1:
+            yield sea
+    yield from stops("speed", _wind_speeds(model, case))
+    yield from stops("turbulence", INTENSITIES)
 
 
 def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float, float]]:
@@ -114,7 +120,7 @@ def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float,
     The given height and period are among the stops. A very short period implies a basin, for which
     periods are Froude-scaled by a factor and heights by its square.
     """
-    is_full_scale = period > PERIODS[0] * 2 / 3
+    is_full_scale = period > _LONGEST_IN_BASIN
     # In a basin, the given period stands for about 10 s; the factor is rounded to one digit.
     scale = 1.0 if is_full_scale else float(f"{period / 10:.1g}")
     heights = {height, *(round(h * scale**2, 9) for h in HEIGHTS)}

@@ -1,10 +1,11 @@
-"""Campbell diagrams: frequency and damping of tracked modes over the operating points."""
+"""Campbell diagrams: frequency and damping of the modes over the operating points."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import product
+from functools import cache
+from itertools import pairwise, product
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -20,11 +21,11 @@ from fowtio.report.document import Block, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.plot import chart_figure
 from fowtio.report.quantities import dof_label
-from fowtio.report.table import Table, columns, damping_cell
+from fowtio.report.table import Table, columns, damping_cell, table_of
 from fowtio.study.building.model import build
 from fowtio.study.study_file import Study, load
 from fowtio_model.describe import brief_repr, quantity
-from fowtio_model.turbine.linearisation.modes import NamedModes, named_modes, track
+from fowtio_model.turbine.linearisation.modes import NamedModes, correlation, named_modes
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
@@ -111,11 +112,12 @@ class Campbell:
 
 
 class Crossing(NamedTuple):
-    """Where a mode has the frequency of a rotor harmonic. The speed is in the unit of the axis."""
+    """Where a mode has the frequency of a rotor harmonic. `speed` is in the unit of the axis."""
 
     mode: str
     order: int
     speed: float
+    wind_speed: float
     frequency_hz: float
     damping_ratio: float
 
@@ -126,25 +128,30 @@ def condition_label(wind_speed: float, rotor_speed: float) -> str:
     return f"{wind}{round(rotor_speed * 30 / np.pi, 2) + 0:g} rpm"
 
 
-def tracked(
+def campbell_of_modes(
     label: str,
     blades: int,
     speeds: Sequence[tuple[float, float]],
     operating: Sequence[bool],
     points: Sequence[NamedModes],
 ) -> Campbell:
-    """Track modes through operating points, and return their Campbell diagram.
+    """Return the Campbell diagram in which each line joins the modes of one name.
 
     For each operating point, `speeds` has the wind speed [m/s] and the rotor speed [rad/s],
     `operating` says whether the rotor is neither parked nor idling, and `points` has the modes.
     """
-    names, index, mac = track(points)
+    names = list(dict.fromkeys(name for modes in points for name in modes.names))
+    mac_between = cache(lambda first, second: correlation(points[first], points[second]))
+    frequency, damping_ratio, mac = np.full((3, len(names), len(points)), np.nan)
+    for row, name in enumerate(names):
+        found = {p: m.names.index(name) for p, m in enumerate(points) if name in m.names}
+        for p, k in found.items():
+            frequency[row, p] = points[p].frequency[k]
+            damping_ratio[row, p] = points[p].damping_ratio[k]
+        for before, p in pairwise(found):
+            mac[row, p] = mac_between(before, p)[found[before], found[p]]
 
-    def gathered(name: str) -> np.ndarray:
-        """Return an attribute (tracks, points); the index -1 of a missing mode selects NaN."""
-        padded = [np.append(getattr(modes, name), np.nan) for modes in points]
-        return np.transpose([values[k] for values, k in zip(padded, index.T, strict=True)])
-
+    order = np.argsort(np.nanmean(frequency, axis=1))
     wind, rotor = np.array(speeds, dtype=float).T
     return Campbell(
         label=label,
@@ -152,10 +159,10 @@ def tracked(
         wind_speed=wind,
         rotor_speed=rotor,
         operating=np.array(operating, dtype=bool),
-        names=tuple(names),
-        frequency_hz=gathered("frequency") / (2 * np.pi),
-        damping_ratio=gathered("damping_ratio"),
-        mac=mac,
+        names=tuple(names[row] for row in order),
+        frequency_hz=frequency[order] / (2 * np.pi),
+        damping_ratio=damping_ratio[order],
+        mac=mac[order],
     )
 
 
@@ -192,9 +199,9 @@ def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = (
 
 
 def campbell_of_points(operating_points: OperatingPoints) -> Campbell:
-    """Return the Campbell diagram of a model, with its modes tracked over its operating points."""
+    """Return the Campbell diagram of a model, with the names that its operating points give."""
     points = operating_points.points
-    return tracked(
+    return campbell_of_modes(
         "fowtio",
         operating_points.model.structure.rotor.blades,
         [(p.wind_speed, p.turbine.rotor_speed) for p in points],
@@ -253,23 +260,22 @@ def _resonances(diagram: Campbell, axis: str | None, max_frequency: float) -> li
     if not crossings:
         finding = f"There, no mode {lightly_damped} crosses a rotor harmonic."
         return [f"{examined} {finding} To search other rotor speeds, add operating points.", figure]
-    table = Table(
-        name="crossings",
-        title=f"Crossings of rotor harmonics by modes {lightly_damped}",
-        columns=columns("Mode | Harmonic | Rotor speed [rpm] | Frequency [Hz] | Damping ratio [%]"),
-        rows=tuple(
-            (
-                dof_label(c.mode),
-                f"{c.order}P",
-                60 * c.frequency_hz / c.order,
-                c.frequency_hz,
-                damping_cell(c.damping_ratio),
-            )
-            for c in crossings
-        ),
-        note="The rotor can excite a resonance at each crossing. The values are interpolated"
-        f" linearly between the operating points. {examined}",
+    cells: dict[str, list] = {
+        "Mode": [dof_label(c.mode) for c in crossings],
+        "Harmonic": [f"{c.order}P" for c in crossings],
+        "Wind speed [m/s]": [c.wind_speed for c in crossings],
+        "Rotor speed [rpm]": [60 * c.frequency_hz / c.order for c in crossings],
+        "Frequency [Hz]": [c.frequency_hz for c in crossings],
+        "Damping ratio [%]": [damping_cell(c.damping_ratio) for c in crossings],
+    }
+    if np.isnan(diagram.wind_speed).any():
+        del cells["Wind speed [m/s]"]
+    note = (
+        "The rotor can excite a resonance at each crossing. The values are interpolated linearly"
+        f" between the operating points. {examined}"
     )
+    title = f"Crossings of rotor harmonics by modes {lightly_damped}"
+    table = table_of("crossings", title, cells, note)
     return [figure, table]
 
 
@@ -285,7 +291,7 @@ def campbell_drawings(
             group="modes",
             title="Frequencies and damping of all modes",
             caption="Undamped natural frequencies and damping ratios in the fixed frame. Lines"
-            " connect modes of similar shape; they are dotted towards a parked or idling rotor."
+            " connect the modes of one name; they are dotted towards a parked or idling rotor."
             " Grey bands are rotor harmonics.",
             figure=whole,
         ),
@@ -444,9 +450,9 @@ def rotor_crossings(diagram: Campbell, speeds: np.ndarray, modes: Iterable[str])
     for mode, order in product(modes, _harmonic_orders(diagram)):
         row = diagram.names.index(mode)
         frequency = diagram.frequency_hz[row, turning]
-        line = np.stack([speeds[turning], frequency, diagram.damping_ratio[row, turning]], axis=1)
-        # `line` has the speed, frequency and damping of the mode at each point. They are
-        # interpolated to where its gap to the harmonic changes sign.
+        damping = diagram.damping_ratio[row, turning]
+        line = np.column_stack([speeds[turning], diagram.wind_speed[turning], frequency, damping])
+        # `line` is interpolated to where the gap between mode and harmonic changes sign.
         gap = frequency - order * one_p
         for k in np.flatnonzero(gap[:-1] * gap[1:] < 0):
             at_crossing = line[k] + (line[k + 1] - line[k]) * gap[k] / (gap[k] - gap[k + 1])
@@ -483,12 +489,16 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
     label_x = x.low + (x.high - x.low) / (1 + 0.92 * _LABEL_ROOM)
     leaders = [
         Curve(
-            x=np.array([end_x, label_x]), y=np.array([end_y, level]), colour=curve.colour, width=0.5
+            x=np.array([end_x, label_x]),
+            y=np.array([end_y, level]),
+            colour=curve.colour,
+            width=0.5,
+            is_leader=True,
         )
         for (end_y, end_x, curve), level in zip(ends, levels, strict=True)
     ]
     return Plot(
-        curves=[*leaders, *(replace(curve, label="") for curve in curves), *marks],
+        curves=[*leaders, *(replace(c, label="", name=c.label) for c in curves), *marks],
         y=y,
         height=height,
         texts=[

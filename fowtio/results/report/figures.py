@@ -90,7 +90,13 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
     panels = []
     for name in _shown(transfers[0], channels, _largest(transfers, size)):
         curves = [
-            Curve(x=p[rows], y=np.abs(rao.channel(name)[rows]), label=rao.label, **style)
+            Curve(
+                x=p[rows],
+                y=np.abs(rao.channel(name)[rows]),
+                label=rao.label,
+                case=rao.case,
+                **style,
+            )
             for rao, p, rows, style in zip(transfers, period, in_range, styles, strict=True)
         ]
         panels.append(single_panel(_title(transfers[0], name), curves, x))

@@ -67,15 +67,25 @@ class Scene:
         """Unit vector (3,) along the shaft, downwind."""
         return self._shaft_axes[:, 0]
 
-    @cached_property
+    @property
     def tower(self) -> np.ndarray:
         """Surface of tower and nacelle."""
-        tower, rotor = self.structure.tower, self.structure.rotor
+        return joined([self.column, self.nacelle])
+
+    @cached_property
+    def column(self) -> np.ndarray:
+        """Surface of the tower alone."""
+        tower = self.structure.tower
         heights = tower.base_height, tower.top_height
         lower, upper = self._tower_diameters
         start, end = map(self._on_axis, heights)
         column = MemberShape(name="tower", start=start, end=end, diameter=lower, end_diameter=upper)
+        return refined(column.panels(16)[:16], tower.length / _PIECES)  # without the end caps
 
+    @cached_property
+    def nacelle(self) -> np.ndarray:
+        """Surface of the nacelle."""
+        rotor = self.structure.rotor
         # The nacelle is a box along the shaft, from just behind the apex to beyond the tower.
         width = _NACELLE_WIDTH * rotor.diameter / 2
         overhang, _, _ = rotor.apex
@@ -88,8 +98,7 @@ class Scene:
             diameter=width,
             sides=(width, width),
         )
-        sides = refined(column.panels(16)[:16], tower.length / _PIECES)  # without the end caps
-        return joined([sides, refined(nacelle.panels(), width)])
+        return refined(nacelle.panels(), width)
 
     @cached_property
     def rotor(self) -> np.ndarray:

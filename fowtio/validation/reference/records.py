@@ -98,7 +98,7 @@ class Records:
     unmatched : tuple of str
         Channels of the files that the model does not have.
     missing : tuple of str
-        Channels of the model that the files do not have.
+        Channels of the model that some or all files lack.
     at_rest : tuple of Constant
         Channels that hardly vary.
     findings : tuple of ChannelFinding

@@ -38,7 +38,7 @@ from fowtio_model.turbine.structure.elastic_base import TowerBase
 from fowtio_model.turbine.structure.frame import Frame
 from fowtio_model.turbine.structure.interface import LinearTurbine, MatrixTurbine
 from fowtio_model.turbine.structure.kinematics import ROTOR_DOFS
-from fowtio_model.turbine.structure.resonance import tower_on_lower_branch
+from fowtio_model.turbine.structure.mode_names import conventional_names
 from fowtio_model.turbine.structure.tower import TOWER_MODES
 from fowtio_model.turbine.structure.turbine import TurbineMatrices
 
@@ -610,7 +610,7 @@ def natural_modes(
     names = tuple(next(ascending_names) if name in hull_names else name for name in modes.names)
     return replace(
         modes,
-        names=tower_on_lower_branch(names, dofs, modes.participation),
+        names=conventional_names(names, dofs, modes.participation),
         shape=reindex(modes.shape, dofs, system.dofs, 0),
         participation=reindex(modes.participation, dofs, system.dofs, 0),
     )

@@ -55,10 +55,12 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     power_gain = -damping_ratio * omega**3 * _modal_mass(system, omega, shape)
     if not drag_cubes > 0:
         return np.inf
-    leading = system.dofs.index(leading_dof(modes.names[mode]))
+    # At rest, a mode that is named after a whirl moves either the cosine or the sine coordinate.
+    named = leading_dof(modes.names[mode])
+    leading = [dof.replace("_sine", "_cosine") == named for dof in system.dofs]
     power_loss = _POWER * drag_cubes
     # Gain times a² equals loss times a³ when the shape is scaled by a = gain / loss.
-    return power_gain / power_loss * abs(shape[leading])
+    return power_gain / power_loss * np.abs(shape[leading]).max()
 
 
 def drag_damping_ratio(system: System, modes: Modes, mode: int, damping: np.ndarray) -> float:

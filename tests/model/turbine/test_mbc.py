@@ -17,7 +17,7 @@ from fowtio_model.turbine.linearisation.mbc import (
     periodicity,
     quasi_static,
 )
-from fowtio_model.turbine.linearisation.modes import NamedModes, state_space_modes, track
+from fowtio_model.turbine.linearisation.modes import NamedModes, named_by_track, state_space_modes
 from fowtio_model.turbine.linearisation.state_space import RATE, Linearisation
 
 
@@ -223,9 +223,7 @@ def test_crossing_modes_are_tracked_by_shape_in_any_units(unit):
         )
         for each in (shape, shape, shape[:, ::-1])
     ]
-    names, index, mac = track(points)
-    assert dict(zip(names, index.tolist(), strict=True)) == {"a": [0, 0, 1], "b": [1, 1, 0]}
-    assert mac[:, 1:] == pytest.approx(1.0)
+    assert [modes.names for modes in named_by_track(points)] == [("a", "b"), ("a", "b"), ("b", "a")]
 
 
 @pytest.mark.parametrize("module", ["AD", "MD"])

@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 import numpy as np
@@ -26,7 +26,7 @@ from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.modes import DRIFT, STANDSTILL, Modes
 from fowtio_model.turbine.linearisation.mbc import state_keys, state_pairs
 from fowtio_model.turbine.linearisation.state_space import Linearisation
-from fowtio_model.turbine.structure.resonance import tower_on_lower_branch
+from fowtio_model.turbine.structure.mode_names import conventional_names
 
 _MIN_STRUCTURAL = 0.3  # participation below which a mode belongs to first-order states
 _OVERDAMPED = 0.2  # damped over undamped frequency; rotation adds ±iΩ to real blade eigenvalues
@@ -167,7 +167,7 @@ def _names(
     for k in dof_of_mode:
         order[families[k]] += 1
         names.append(families[k].replace("#", str(order[families[k]])))
-    return tower_on_lower_branch(names, dofs, score)
+    return conventional_names(names, dofs, score)
 
 
 def _reassign_generator_score(
@@ -200,31 +200,22 @@ def correlation(one: NamedModes, other: NamedModes) -> NDArray:
 
 
 class _TrackedMode(NamedTuple):
-    """The index of a mode at an operating point, and its MAC with its predecessor on the track."""
+    """The indices of an operating point and of a mode there."""
 
     point: int
     mode: int
-    mac: float
 
 
-def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
-    """Link the modes of successive operating points into tracks, the lines of a Campbell diagram.
+def named_by_track(points: Sequence[NamedModes]) -> list[NamedModes]:
+    """Return the modes of successive operating points, with one name along each track.
 
-    Modes are matched by the modal assurance criterion (MAC). Frequency and name decide close cases.
-
-    Returns
-    -------
-    names : list of str
-        The most frequent name among the modes of each track.
-    index : (tracks, points) array
-        The mode at each point; -1 where the track has none, for example if it is overdamped.
-    mac : (tracks, points) array
-        The MAC of each mode with the previous mode of its track; NaN for the first.
+    A track links modes by the modal assurance criterion (MAC); frequency and name decide close
+    cases. It takes the most frequent name among its modes.
     """
     tracks: list[list[_TrackedMode]] = []
     for p, modes in enumerate(points):
         ends = [members[-1] for members in tracks]
-        mac_with_end, score = _successor_scores(points, ends, modes)
+        score = _successor_scores(points, ends, modes)
 
         # The best assignment continues the tracks, and a mode without a match begins a new one.
         pairs = zip(
@@ -233,44 +224,35 @@ def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
         )
         track_of_mode = {k: t for t, k in pairs if score[t, k] > _MIN_SCORE}
         for k, t in track_of_mode.items():
-            tracks[t].append(_TrackedMode(p, k, mac_with_end[t, k]))
+            tracks[t].append(_TrackedMode(p, k))
         unmatched = [k for k in range(len(modes.names)) if k not in track_of_mode]
-        tracks += [[_TrackedMode(p, k, np.nan)] for k in unmatched]
+        tracks += [[_TrackedMode(p, k)] for k in unmatched]
 
-    tracks.sort(key=lambda members: np.mean([points[p].frequency[k] for p, k, _ in members]))
-    index, mac = _track_tables(tracks, len(points))
-    names_by_track = [[points[p].names[k] for p, k, _ in members] for members in tracks]
-    return _track_names(names_by_track), index, mac
+    tracks.sort(key=lambda members: np.mean([points[p].frequency[k] for p, k in members]))
+    names = _track_names([[points[p].names[k] for p, k in members] for members in tracks])
+    name_of = {mode: name for name, members in zip(names, tracks, strict=True) for mode in members}
+    return [
+        replace(modes, names=tuple(name_of[_TrackedMode(p, k)] for k in range(len(modes.names))))
+        for p, modes in enumerate(points)
+    ]
 
 
 def _successor_scores(
     points: Sequence[NamedModes], ends: Sequence[_TrackedMode], modes: NamedModes
-) -> tuple[NDArray, NDArray]:
-    """Return the MAC and the score (tracks, modes) of new modes as the successors of each track.
+) -> NDArray:
+    """Return the score (tracks, modes) of new modes as the successors of each track.
 
     `ends` locates the last mode of each track among the operating `points`. The score is the MAC
     with that mode, reduced if the frequencies differ and raised if the names are equal.
     """
     macs = {point: correlation(points[point], modes) for point in {end.point for end in ends}}
-    mac, score = np.zeros((2, len(ends), len(modes.names)))
+    score = np.zeros((len(ends), len(modes.names)))
     for t, end in enumerate(ends):
         previous = points[end.point]
         closeness = np.exp(-(np.log(modes.frequency / previous.frequency[end.mode]) ** 2))
         same_name = np.array([name == previous.names[end.mode] for name in modes.names])
-        mac[t] = macs[end.point][end.mode]
-        score[t] = mac[t] * closeness + _SAME_NAME * same_name
-    return mac, score
-
-
-def _track_tables(tracks: list[list[_TrackedMode]], point_count: int) -> tuple[NDArray, NDArray]:
-    """Return mode index and MAC, both (tracks, points); -1 and NaN where a track has no mode."""
-    index = np.full((len(tracks), point_count), -1)
-    mac = np.full(index.shape, np.nan)
-    for row, members in enumerate(tracks):
-        for member in members:
-            index[row, member.point] = member.mode
-            mac[row, member.point] = member.mac
-    return index, mac
+        score[t] = macs[end.point][end.mode] * closeness + _SAME_NAME * same_name
+    return score
 
 
 def _track_names(tracks: Sequence[Sequence[str]]) -> list[str]:

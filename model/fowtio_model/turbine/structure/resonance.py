@@ -17,7 +17,6 @@ REQUIRED_MARGIN = 0.05
 """DNV-ST-0126 keeps the ratio of exciting to natural frequency outside 0.95 to 1.05."""
 TOWER_SHARE = 0.2
 """The participation of the tower from which a coupled mode counts as a tower mode."""
-_OF_ROTOR = ("flap", "edge", "drivetrain")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,26 +65,3 @@ def frequency_margin(
         value = float(max(ratios.min() - 1, 1 - ratios.max()))
         margins.append(FrequencyMargin(value=value, mode=mode, frequency=frequency, order=order))
     return min(margins, key=lambda margin: margin.value, default=None)
-
-
-def tower_on_lower_branch(
-    names: Sequence[str], dofs: Sequence[str], participation: np.ndarray
-) -> tuple[str, ...]:
-    """Return the mode names, with those of the first tower modes moved to the lower coupled mode.
-
-    Tower and rotor modes of similar frequency couple into two branches that share the bending of
-    the tower. A name that follows the larger `participation` (dofs, modes) would change branch just
-    where the coupling is strongest. The lower branch therefore takes the tower's name if the
-    tower's participation in it is at least `TOWER_SHARE`. The modes ascend in frequency.
-    """
-    renamed = list(names)
-    for tower in ("tower_fa1", "tower_ss1"):
-        if tower not in renamed:
-            continue
-        upper = renamed.index(tower)
-        share = participation[dofs.index(tower)]
-        for lower in range(upper):
-            if renamed[lower].startswith(_OF_ROTOR) and share[lower] >= TOWER_SHARE:
-                renamed[lower], renamed[upper] = tower, renamed[lower]
-                break
-    return tuple(renamed)
