@@ -26,7 +26,7 @@ HEADINGS = (0, 45, 90, 135, 180)  # deg
 OPERATING_SPEEDS = tuple(range(6, 25, 2))  # m/s
 PARKED_SPEEDS = (10, 20, 30, 40, 50)  # m/s
 INTENSITIES = (0.06, 0.1, 0.14, 0.2)
-MAX_VARIED = 4  # load cases; the variations of each add up to 2.5 MB to the page
+MAX_VARIED = 4  # load cases; the variations of each add about 4 MB to the page
 _LONGEST_IN_BASIN = 10 / 3  # s, of the peak periods
 EXAMPLE_SEA = SeaState(significant_height=3.0, peak_period=10.0, gamma=2.0)
 
@@ -50,12 +50,13 @@ def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> lis
         cases = [*cases, replace(cases[0], name="example sea", sea=sea, more_seas=(), line=0)]
 
     varied_indices = np.linspace(0, len(cases) - 1, 0 if brief else MAX_VARIED).round()
+    alone = sum(bool(case.sea.peak_period) for case in cases) == 1
     groups = []
     for k, case in enumerate(cases):
         initial = _position(model, case)
         group = {case: initial}
         if k in varied_indices:
-            for sliders in _changes(model, case, initial):
+            for sliders in _changes(model, case, initial, alone):
                 moved = {name: value for name, value in sliders.items() if value != initial[name]}
                 if moved:
                     group[_changed(case, moved)] = initial | moved
@@ -87,11 +88,12 @@ def _position(model: Model, case: LoadCase) -> Position:
     return {name: round(float(value), 9) for name, value in position.items()}
 
 
-def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Position]:
+def _changes(model: Model, case: LoadCase, initial: Position, alone: bool) -> Iterator[Position]:
     """Yield the slider values of each variation of a load case from its `initial` position.
 
-    The sliders of the sea are combined in every way, unless each position needs a closed-loop
-    simulation of the rotor in turbulence. Then they vary alone, as those of the wind always do.
+    Wave height, period and heading are combined in every way. So is γ if the load case is `alone`
+    on its page, which would otherwise be too large. If each position needs a closed-loop simulation
+    of the rotor in turbulence, one slider varies at a time, as those of the wind always do.
     """
     sizes: list[Position] = [{}]
     if "height" in initial:
@@ -108,7 +110,8 @@ def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Positi
     simulated = model.closed_loop and case.parked is None and bool(initial.get("turbulence"))
     for heading, gamma, size in product(stops("heading", headings), stops("gamma", GAMMAS), sizes):
         sea = size | gamma | heading
-        if not simulated or sum(value != initial[name] for name, value in sea.items()) == 1:
+        moved = {name for name, value in sea.items() if value != initial[name]}
+        if len(moved) == 1 or (not simulated and (alone or "gamma" not in moved)):
             yield sea
     yield from stops("speed", _wind_speeds(model, case))
     yield from stops("turbulence", INTENSITIES)
