@@ -256,7 +256,7 @@ at("designs").innerHTML = DESIGNS.map((d, k) => `<span class="design ${COLOURS[k
 [...at("designs").children].forEach((item, k) => { item.textContent = DESIGNS[k].title; });
 at("duration").textContent = [...new Set(DESIGNS.map((design) => `${design.duration} s`))].join(" and ");
 at("case").append(...CASES.map((name, index) => new Option(name, index)));
-at("index").hidden = !FROM_INDEX;
+if (FROM_INDEX) Object.assign(at("index"), { href: "../index.html", hidden: false });
 makeTable();
 listenToView();
 at("controls").addEventListener("input", ({ target }) => (target.id === "case" ? chooseCase(target.value) : moveSlider(target.id)));

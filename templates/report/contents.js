@@ -13,7 +13,10 @@ links.forEach((_, id) => watcher.observe(document.getElementById(id)));
 
 // The address holds the chosen load case, and whether the reader came from an index page.
 const query = new URLSearchParams(location.search);
-document.getElementById("index").hidden = !query.has("index");
+if (query.has("index")) {
+  document.querySelector("#index a").href = "../index.html";
+  document.getElementById("index").hidden = false;
+}
 
 function linkExplorer(name) {
   for (const link of document.querySelectorAll("a.explorer")) {

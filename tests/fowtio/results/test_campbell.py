@@ -62,7 +62,9 @@ def test_a_crossing_has_its_rotor_speed_whatever_the_wind_speeds_are():
     """Between distant points, the rotor speed is far from linear in the wind speed."""
     diagram = known_diagram([0.4, 0.7], 2 * [4 * [0.01]])
     _, table = campbell_opening(replace(diagram, wind_speed=np.array([0.0, 3.0, 20.0, 24.0])))
-    assert [row[2] for row in table.rows] == pytest.approx([8, 7])
+    assert table.column("Rotor speed") == pytest.approx([8, 7])
+    # These are two thirds and a third of the way from 6 to 9 rpm.
+    assert table.column("Wind speed") == pytest.approx([3 + 17 * 2 / 3, 3 + 17 / 3])
 
 
 def test_no_crossing_is_sought_between_operation_and_an_idling_rotor():
@@ -73,7 +75,7 @@ def test_no_crossing_is_sought_between_operation_and_an_idling_rotor():
         rotor_speed=np.array([1.5, 6.0, 9.0, 12.0]) * np.pi / 30,
     )
     _, table = campbell_opening(diagram, "wind")
-    assert [row[2] for row in table.rows] == pytest.approx([8])
+    assert table.column("Rotor speed") == pytest.approx([8])
 
 
 def test_a_crossing_below_the_limit_is_listed_although_its_mode_is_mostly_above():
