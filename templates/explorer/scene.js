@@ -215,6 +215,11 @@ function draw(now) {
   if (canvas.width !== Math.round(width * ratio)) { canvas.width = Math.round(width * ratio); canvas.height = Math.round(height * ratio); }
   if (view.running) view.time += Math.min((now - view.last) / 1000, 0.1);
   view.last = now;
+  requestAnimationFrame(draw);
+  const menus = ["case", "motion", "scale", "zoom"].map((id) => at(id).value);
+  const state = JSON.stringify([width, height, ratio, view.time, view.turn, view.up, position, menus, style.getPropertyValue("--ink")]);
+  if (state === view.drawn) return; // a paused scene costs no time
+  view.drawn = state;
   paint.setTransform(ratio, 0, 0, ratio, 0, 0);
   paint.clearRect(0, 0, width, height);
   const each = width / DESIGNS.length;
@@ -225,7 +230,6 @@ function draw(now) {
     drawDesign(paint, design, d, { x: d * each, y: 0, width: each, height }, (name) => style.getPropertyValue(`--${name}`).trim());
     paint.restore();
   });
-  requestAnimationFrame(draw);
 }
 
 // ---------------------------------------------------------------- start

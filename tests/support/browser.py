@@ -41,9 +41,12 @@ class Browser:
         self.send("Page.enable")
         self.send("Runtime.enable")
         self.send("Emulation.setFocusEmulationEnabled", enabled=True)
-        # Without motion, the explorer draws no frames that nobody looks at.
+        self.show_on("screen")
+
+    def show_on(self, medium: str) -> None:
+        """Apply the styles of "screen" or "print". The explorer starts paused."""
         still = {"name": "prefers-reduced-motion", "value": "reduce"}
-        self.send("Emulation.setEmulatedMedia", features=[still])
+        self.send("Emulation.setEmulatedMedia", media=medium, features=[still])
 
     def send(self, method: str, **params: Any) -> dict:
         number = next(self._numbers)

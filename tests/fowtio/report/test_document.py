@@ -10,7 +10,7 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from fowtio.alerts import ATTENTION, FAILED, INFO, PASSED, WARNING, Alert, Verdict
+from fowtio.alerts import ATTENTION, FAILED, INFO, PASSED, WARNING, Alert, Verdict, upper_bound
 from fowtio.cli.options import presented
 from fowtio.progress import log
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section, Verbatim
@@ -18,7 +18,7 @@ from fowtio.report.drawing import Picture
 from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.report.serialise import plain
-from fowtio.report.table import Table, columns, typeset_numbers
+from fowtio.report.table import MARK, Table, columns, damping_cell, typeset_numbers
 from fowtio.report.terminal import to_text
 from fowtio.validation.criteria import PREDICTION, Check
 from fowtio.validation.overview import heat_map, tolerances
@@ -122,6 +122,19 @@ def test_the_first_page_has_one_of_several_similar_warnings():
     assert [a.message in first for a in alerts] == [False, True, False, True]
     assert "similar alert for " in first
     assert [a.message in rest for a in alerts] == [True, False, True, False]
+
+
+def test_negative_damping_refers_to_no_alert():
+    table = replace(TABLE, rows=(("Pitch", damping_cell(-0.02)),))
+    document = replace(DOCUMENT, alerts=[], summary=[table], sections=[Section("A", [table])])
+    page = to_html(document, {}, {})
+    assert f"{MARK} Negative damping." in page
+    assert "see the alerts" not in page
+
+
+@pytest.mark.parametrize(("fraction", "text"), [(0.0524, "5.3"), (0.07, "7.0"), (0.0, "0.0")])
+def test_a_bound_is_rounded_up(fraction, text):
+    assert upper_bound(100 * fraction) == text
 
 
 def test_numbers_in_tables_are_typeset():

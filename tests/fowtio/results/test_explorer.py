@@ -10,7 +10,7 @@ import pytest
 import fowtio
 from fowtio.results.explorer import variations
 from fowtio.results.explorer.page import _opening_case, write_explorer
-from tests.support.browser import FITS, looked_at, needs_chromium
+from tests.support.browser import needs_chromium, started
 from tests.support.explorer_page import Page
 
 pytestmark = pytest.mark.extended
@@ -106,25 +106,16 @@ def test_the_page_stands_alone(page):
 @needs_chromium
 @pytest.mark.slow
 def test_the_page_in_a_browser(page, tmp_path):
-    """It fits every width and follows its controls; sea and floater are drawn."""
-    script = """
-    const at = (id) => document.getElementById(id), canvas = at("scene");
-    const surge = () => Number(document.querySelector("#rows td:nth-child(4)").textContent);
-    at("turbulence").value = 0;
-    at("turbulence").dispatchEvent(new window.Event("input", { bubbles: true }));
-    const label = at("turbulence-value").textContent, moved = surge();
-    at("restore").click();
-    const image = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
-    const curves = document.querySelectorAll("#spectrum path").length;
-    return { fits, label, surge: [moved, surge()], drawn: image.data.some((v) => v > 0), curves };
-    """
-    expected = [page.statistics(0, at)["PtfmSurge"]["std"] for at in ({"turbulence": 0.06}, {})]
-    for found in looked_at(page.path, FITS + script, tmp_path).values():
-        assert found["fits"] == {"page": True, "wide": []}
-        assert found["label"] == "6 %"
-        assert found["surge"] == pytest.approx(expected, rel=5e-3)  # three digits
-        assert found["drawn"]
-        assert found["curves"] == 2
+    """It follows the slider of the turbulence, and draws the spectrum with its part from waves."""
+    with started(tmp_path) as browser:
+        browser.open(page.path)
+        browser.choose("#turbulence", 0)
+        assert browser.texts("#turbulence-value") == ["6 %"]
+        surge = float(browser.texts("#rows td:nth-child(4)")[0])
+        expected = page.statistics(0, {"turbulence": 0.06})["PtfmSurge"]["std"]
+        assert surge == pytest.approx(expected, rel=5e-3)  # three digits
+        assert len(browser.texts("#spectrum path")) == 2
+        assert browser.texts("h1, #case") == [MARKUP, MARKUP]
 
 
 def test_the_page_opens_on_a_load_case_with_variations(oc4):

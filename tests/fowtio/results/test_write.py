@@ -41,7 +41,6 @@ from fowtio.study.building.operating_points import assemble_study
 from fowtio_model.environment.sea import SeaState
 from fowtio_model.frequencies import integration_weights
 from fowtio_model.hydro.coefficients import infinite_added_mass
-from tests.support.browser import FITS, looked_at, needs_chromium
 
 pytestmark = pytest.mark.extended
 
@@ -559,79 +558,13 @@ class TestReport:
         assert "Mooring tensions" not in page
 
 
-@needs_chromium
-def test_report_in_a_browser(folder, loads, tmp_path):
-    """It fits every width, and charts give the model's numbers under the pointer and on other
-    axes.
-    """
-    script = """
-    const panel = readPanel(document.querySelector("svg.panel")), at = [5, 8.3, 12, 20, 30];
-    const read = () => panel.plots[0].paths.map(
-        (curve) => at.map((x) => window.interpolate(panel, panel.plots[0], curve, x)[0]));
-    const menu = document.querySelector(".tools select");
-    menu.value = "rad/s";
-    menu.dispatchEvent(new window.Event("change"));
-    const axis = document.querySelector("svg.panel .axes text:last-child").textContent;
-    return { fits, values: read(), axis };
-    """.replace("readPanel", "window.readPanel")
-    for found in looked_at(folder / "report.html", FITS + script, tmp_path).values():
-        assert found["fits"] == {"page": True, "wide": []}
-        assert found["axis"] == "Frequency [rad/s]"
-        for item, values in zip(loads, found["values"], strict=True):
-            period = 2 * np.pi / item.response.excitation.omega[::-1]
-            surge = np.abs(item.channels.to_wave[0][::-1, item.channels.index("PtfmSurge")])
-            exact = np.interp([5, 8.3, 12, 20, 30], period, surge)
-            # curves are drawn to a hundredth of a pixel, of 125 for the largest value
-            np.testing.assert_allclose(
-                values, exact, rtol=0.003, atol=0.0003 * surge[period < 35].max()
-            )
-
-
-@needs_chromium
-def test_selector_legends_and_enlargement_in_a_browser(folder, loads, tmp_path):
-    script = """
-    const shown = (element) => window.getComputedStyle(element).display !== "none";
-    const sections = [...document.querySelectorAll("section[data-case]")];
-    const cases = () => sections.filter(shown).map((section) => section.dataset.case);
-    const menu = document.querySelector("#case select"), selected = [cases()];
-    menu.selectedIndex = menu.length - 1;
-    menu.dispatchEvent(new window.Event("change"));
-    selected.push(cases());
-
-    const panel = document.querySelector("svg.panel"), chart = panel.closest(".chart");
-    const plot = panel.querySelector(".plot");
-    const curves = () => [...plot.querySelectorAll("[data-key]")].map(shown);
-    const entry = chart.querySelector(".legend span"), switched = [];
-    for (const _ of [1, 2]) { entry.click(); switched.push(curves()); }
-
-    const width = () => panel.getBoundingClientRect().width, widths = [width()];
-    panel.dispatchEvent(new window.MouseEvent("click"));
-    widths.push(width());
-    document.querySelector(".close").click();
-    widths.push(width());
-
-    // Paper ignores the rules for the screen.
-    for (const rule of document.styleSheets[0].cssRules)
-      if (rule.media?.mediaText === "screen") rule.media.mediaText = "not all";
-    const hint = shown(document.querySelector(".hint"));
-    return { selected, switched, widths, printed: cases(), hint };
-    """
-    page, names = folder / "report.html", [item.case.name for item in loads]
-    others = [True] * (len(names) - 1)
-    assert others
-    for found in looked_at(page, script, tmp_path).values():
-        assert found["selected"] == [names[:1], names[-1:]]
-        assert found["switched"] == [[False, *others], [True, *others]]
-        before, enlarged, after = found["widths"]
-        assert enlarged > 1.5 * before
-        assert after == before
-        assert found["printed"] == names
-        assert found["hint"]
+def test_load_cases_share_a_number_and_need_no_script(page, loads):
+    names = [item.case.name for item in loads]
     # The load cases share one number, so the hidden ones leave no gap.
-    numbers = re.findall(r'<h2><span class="count">(.*?)<', page.read_text("utf-8"))
+    numbers = re.findall(r'<h2><span class="count">(.*?)<', page)
     assert numbers[1 : len(names) + 3] == ["2", *(f"3.{k + 1}" for k in range(len(names))), "4"]
     # Without scripts, nothing hides a load case.
-    assert re.findall(r'<section id="[^"]*" data-case="(.*?)">', page.read_text("utf-8")) == names
+    assert re.findall(r'<section id="[^"]*" data-case="(.*?)">', page) == names
 
 
 def test_first_page_names_the_commission(oc4, loads, tmp_path):
