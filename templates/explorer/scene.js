@@ -1,7 +1,7 @@
 // ---------------------------------------------------------------- the moving floater
 const GRAVITY = 9.80665;
 const DOFS = ["PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw"];
-const view = { turn: 1.05, up: 0.2, time: 0, running: !matchMedia("(prefers-reduced-motion: reduce)").matches, last: 0 };
+const view = { turn: 1.05, up: 0.2, time: 0, running: !matchMedia("(prefers-reduced-motion: reduce)").matches, last: 0, drawn: "" };
 const random = (n) => { const v = Math.sin(n * 12.9898) * 43758.5453; return 2 * Math.PI * (v - Math.floor(v)); };
 let motions = [], swell = null;
 

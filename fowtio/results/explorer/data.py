@@ -5,6 +5,7 @@ from __future__ import annotations
 import string
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import batched
 from typing import Any
 
 import numpy as np
@@ -34,6 +35,7 @@ from fowtio_model.turbine.structure.kinematics import RIGID_ROTOR_DOFS, ROTOR_DO
 from fowtio_model.turbine.structure.tower import TOWER_MODES, polynomial
 from fowtio_model.turbine.structure.turbine import TurbineStructure
 
+_AT_ONCE = 80  # load cases whose complete results are in memory together
 _EVEN, _PLOTTED = 70, 140  # frequencies in the plots: evenly spread over the grid, and at most
 _PLOT_TOLERANCE = 0.02  # relative error of a magnitude between them, at which no more are added
 _SHAPE_STATIONS = np.linspace(0, 1, 13)  # fractions of tower and blade
@@ -65,7 +67,12 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
     report no statistics is omitted, with the reason.
     """
     model = operating_points.model
-    group_data = []
+    group_data = [_description(group) | {"solved": [], "omitted": []} for group in groups]
+    batches = [
+        (group, data["solved"], data["omitted"], cases)
+        for group, data in zip(groups, group_data, strict=True)
+        for cases in batched(group, _AT_ONCE, strict=False)
+    ]
     # The page stores each pair of operating point and frequency grid once, from its first result.
     first_results: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
     plotted: dict[tuple[OperatingPoint, bytes], np.ndarray] = {}
@@ -78,17 +85,15 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
     # A study's results also have alerts that need further solutions, such as `omitted_physics`.
     known_alerts = operating_points.alerts if isinstance(operating_points, StudyResults) else ()
 
-    for group in groups:
-        omitted: list[str] = []
-        results = [known_results[case] for case in group if case in known_results]
-        if unsolved := [case for case in group if case not in known_results]:
+    for group, solved, omitted, cases in batches:
+        results = [known_results[case] for case in cases if case in known_results]
+        if unsolved := [case for case in cases if case not in known_results]:
             results += _solvable(operating_points, unsolved, omitted)
-        # Later groups reuse these operating points and their rotor simulations.
+        # Later batches reuse these operating points and their rotor simulations.
         operating_points = replace(
             operating_points, points=(*operating_points.points, *{r.point for r in results})
         )
 
-        solved = []
         shorten = provenance_of(model).without_folders
         alerts = by_severity(
             a.with_texts(shorten) for a in (*all_alerts(model, results), *known_alerts)
@@ -110,7 +115,6 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
                     **_response(result, plotted[key]),
                 }
             )
-        group_data.append(_description(group) | {"solved": solved, "omitted": omitted})
     lines = {point: _lines(point) for point in {point for point, _ in first_results}}
     return {
         "title": origin(model)["title"],

@@ -13,6 +13,7 @@ from fowtio.lifetime.verdict.governing import merged_alerts
 from fowtio.report.serialise import to_json
 from fowtio.report.table import MARK, Table, marked, typeset_numbers
 from fowtio.report.terminal import to_text
+from fowtio.results.explorer import variations
 from fowtio.results.explorer.page import write_explorer
 from fowtio.results.report.run import run_document
 from tests.support import ROOT
@@ -81,7 +82,8 @@ def test_the_likeliest_slack_line_stands_for_the_others(results):
     assert min(alert.size for alert in slack) < 0.5 < 0.99 < shown.size
 
 
-def test_all_outputs_have_every_warning(results, tmp_path):
+def test_all_outputs_have_every_warning(results, tmp_path, monkeypatch):
+    monkeypatch.setattr(variations, "HEADINGS", ())  # each would be solved with every sea
     fowtio.write_results(results, tmp_path, figures=False)
     write_explorer(results, tmp_path / "explorer.html")
     document = run_document(results)

@@ -29,7 +29,12 @@ def results(oc4):
 
 @pytest.fixture(scope="module")
 def page(results, tmp_path_factory):
-    return Page(write_explorer([results], tmp_path_factory.mktemp("explorer") / "page.html"))
+    """With fewer stops of the sea, whose combinations are all solved."""
+    stops = {"HEIGHTS": (6.0,), "PERIODS": (6.0, 14.0), "HEADINGS": (45, 180)}
+    with pytest.MonkeyPatch.context() as patch:
+        for name, values in stops.items():
+            patch.setattr(variations, name, values)
+        return Page(write_explorer([results], tmp_path_factory.mktemp("explorer") / "page.html"))
 
 
 def assert_shown(shown, result):
@@ -84,8 +89,17 @@ def test_every_load_case_can_be_chosen(oc4):
     ]
 
 
+def test_the_seas_of_the_sliders_are_combined_with_every_heading(oc4):
+    (group,) = variations.slider_stops(oc4.model, [oc4.named_case("storm")], brief=False)
+    seas = {(p["height"], p["period"], p["gamma"]) for p in group.values()}
+    headings = {p["heading"] for p in group.values()}
+    assert min(len(seas), len(headings)) > 1
+    assert len(group) == len(seas) * len(headings)
+
+
 def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch):
     """The second design is changed in Python and has no files. There is no turbine at 60 m/s."""
+    monkeypatch.setattr("fowtio.results.explorer.data._AT_ONCE", 2)
     monkeypatch.setattr(variations, "_changes", lambda *_: [{"speed": 60.0}, {"height": 5.0}])
     changed = replace(oc4.model.scaled("mooring.length", 1.01), source=None)
     both = [fowtio.analyse(model, [oc4.named_case("operating")]) for model in (oc4.model, changed)]

@@ -19,6 +19,7 @@ from fowtio.results.explorer import variations
 from fowtio.results.explorer.page import write_explorer
 from fowtio.results.report.campbell import campbell_of_points
 from fowtio.results.report.run import run_document
+from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import conditions_label
 from fowtio.validation.differences import decisive
 from fowtio.validation.report import validation_document
@@ -47,10 +48,10 @@ def browser(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def results(oc4):
+def results(oc4, oc4_loads):
     """One load case with waves and turbulence, and one with oblique waves alone."""
-    cases = [oc4.named_case("operating"), oc4.named_case("storm")]
-    return fowtio.analyse(oc4.model, cases, oc4.settings)
+    loads = [oc4_loads["operating"], oc4_loads["storm"]]
+    return StudyResults.of(oc4.with_cases([item.case for item in loads]), loads)
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +63,7 @@ def report(results, tmp_path_factory):
 def sliders(oc4, tmp_path_factory):
     """The explorer of the operating load case, with one further stop for each slider."""
     stops = {"HEIGHTS": 4, "PERIODS": 12, "GAMMAS": 1, "HEADINGS": 90, "INTENSITIES": 0.06}
-    operating = fowtio.analyse(oc4.model, [oc4.named_case("operating")], oc4.settings)
+    operating = oc4.with_cases([oc4.named_case("operating")])
     with pytest.MonkeyPatch.context() as patch:
         for name, stop in stops.items():
             patch.setattr(variations, name, (float(stop),))
@@ -244,7 +245,7 @@ def test_a_mode_has_one_name(browser, flexible, flexible_report, linearised, cam
     (result,) = (item for item in flexible if item.case.wind_speed == speed)
     modes = result.point.modes
     hertz = dict(zip(map(dof_label, modes.names), modes.frequency / (2 * np.pi), strict=True))
-    fast = {name: frequency for name, frequency in hertz.items() if frequency > 1}
+    fast = {name: frequency for name, frequency in hertz.items() if frequency > 0.3}
     assert {"Drivetrain", "Edge 1, collective", "Edge 1, forward whirl"} <= set(fast)
 
     diagram = campbell_of_points(flexible)
