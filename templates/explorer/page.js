@@ -141,8 +141,9 @@ function plot(svg, curves, decades, unit) { // curves: {x, y, name, dashed}
   const x = (v) => left + (width - left - right) * Math.log(v / span[0]) / Math.log(span[1] / span[0]);
   const y = (v) => height - bottom - (height - bottom - top) * Math.log(Math.max(v / range[0], 1e-3)) / Math.log(range[1] / range[0]);
   let out = `<clipPath id="${svg.id}-frame"><rect x="${left}" y="${top}" width="${width - left - right}" height="${height - bottom - top}"/></clipPath>`;
-  for (const v of logTicks(...span)) out += `<line class="grid" x1="${x(v)}" x2="${x(v)}" y1="${top}" y2="${height - bottom}"/><text x="${x(v)}" y="${height - 10}" text-anchor="middle">${+v.toPrecision(1)}</text>`;
-  for (const v of logTicks(...range).filter((t) => /^1/.test(t.toExponential()))) out += `<line class="grid" x1="${left}" x2="${width - right}" y1="${y(v)}" y2="${y(v)}"/><text x="${left - 5}" y="${y(v) + 4}" text-anchor="end">${v >= 0.01 && v < 1e4 ? +v.toPrecision(1) : v.toExponential(0)}</text>`;
+  const isDecade = (v) => /^1/.test(v.toExponential(0)), crowded = x(2) - x(1) < 34; // pixels for a number such as 0.005
+  for (const v of logTicks(...span)) out += `<line class="grid" x1="${x(v)}" x2="${x(v)}" y1="${top}" y2="${height - bottom}"/><text x="${x(v)}" y="${height - 10}" text-anchor="middle">${crowded && !isDecade(v) ? "" : +v.toPrecision(1)}</text>`;
+  for (const v of logTicks(...range).filter(isDecade)) out += `<line class="grid" x1="${left}" x2="${width - right}" y1="${y(v)}" y2="${y(v)}"/><text x="${left - 5}" y="${y(v) + 4}" text-anchor="end">${v >= 0.01 && v < 1e4 ? +v.toPrecision(1) : v.toExponential(0)}</text>`;
   for (const curve of curves) {
     let path = "";
     curve.x.forEach((f, n) => { if (f >= span[0] && f <= span[1]) path += `${path ? "L" : "M"}${x(f).toFixed(1)} ${y(curve.y[n]).toFixed(1)}`; });

@@ -33,7 +33,7 @@ function addCaseSelector() {
   const label = document.createElement("label"), menu = document.createElement("select");
   label.id = "case";
   label.append("Load case ", menu);
-  menu.append(new Option("All load cases", ""), ...[...cases].map((name) => new Option(name, name)));
+  menu.append(new Option("All", ""), ...[...cases].map((name) => new Option(name, name)));
   document.querySelector("nav").prepend(label);
 
   // What belongs to none of the selector's load cases, such as a decay test, is always shown.

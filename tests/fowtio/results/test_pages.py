@@ -477,3 +477,12 @@ def test_an_enlarged_plot_is_whole_on_a_telephone(browser, report):
     )
     assert 0 <= left < 20
     assert 370 - 15 < right <= 390  # a scroll bar can take 15 pixels
+
+
+def test_a_wide_plot_can_be_swiped_when_it_is_enlarged(browser, campbell):
+    browser.open(campbell, width=390)
+    click(browser, "#resonances .panel")
+    assert browser.value('getComputedStyle(one(".panel.enlarged")).touchAction') == "auto"
+    assert browser.value(
+        'const box = one(".enlarged .panels"); box.scrollBy(100, 0); box.scrollLeft'
+    )
