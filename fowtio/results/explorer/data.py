@@ -67,7 +67,9 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
     report no statistics is omitted, with the reason.
     """
     model = operating_points.model
-    group_data = [_description(group) | {"solved": [], "omitted": []} for group in groups]
+    group_data: list[dict[str, Any]] = [
+        _description(group) | {"solved": [], "omitted": []} for group in groups
+    ]
     batches = [
         (group, data["solved"], data["omitted"], cases)
         for group, data in zip(groups, group_data, strict=True)
