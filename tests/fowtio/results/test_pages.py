@@ -153,6 +153,7 @@ def click(browser, selector):
 
 
 @pytest.mark.parametrize(("channel", "unit"), [("PtfmHeave", "m"), ("TwrBsMyt", "(MN m)")])
+@pytest.mark.ci_cases("PtfmHeave-m")
 def test_the_explorer_reads_the_results_under_the_pointer(browser, report, results, channel, unit):
     """The page's storage adds up to 1.2 % to the rounding."""
     result = results[0]
@@ -320,6 +321,7 @@ def test_the_campbell_diagram_zooms_and_keeps_its_names(browser, campbell):
         (BODE, "s", "Period [s]"),
     ],
 )
+@pytest.mark.ci_cases("#rao_period-Hz-Frequency [Hz]")
 def test_another_axis_ascends_and_has_the_same_raos(browser, report, results, figure, unit, label):
     browser.open(report, "?case=operating")
     browser.choose(f"{figure} .tools select", unit)
@@ -452,6 +454,7 @@ def test_a_slider_moves_others_only_on_request(browser, sliders):
 
 
 @pytest.mark.parametrize("name", ["report", "sliders", "campbell", "validation"])
+@pytest.mark.ci_cases("report", "sliders", "validation")
 def test_a_page_fits_every_width(browser, request, name):
     browser.open(request.getfixturevalue(name))
     cells = len(browser.texts("td"))
