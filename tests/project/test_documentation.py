@@ -36,7 +36,6 @@ SLOW = "<!-- slow -->"  # the fenced blocks below this line of a guide run only 
 NOT_RUN = (
     r"FILE|FOLDER|SOURCE",  # placeholders
     r"Test24",  # a third-party deck, which tests/fowtio/formats/test_fast7_deck.py runs
-    r"\b(published|members|basin|c4)\.fowt",  # measurements that are not bundled
     r"^optimise",  # many minutes
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
