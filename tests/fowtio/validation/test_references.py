@@ -13,7 +13,6 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.report.serialise import plain
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.criteria import Check, negligible, small_difference
-from fowtio.validation.differences import percent
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
@@ -120,7 +119,7 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     assert validation_document(found, strict=True).passed == (verdict == "pass")
     if verdict == "pass":
         errors = [e for q in ("σ", "DEL") for e in table.column(f"{q} error") if e]
-        assert f"{percent(max(map(abs, errors)) / 100)} %" in headline.reason
+        assert f"within {np.ceil(10 * max(map(abs, errors))) / 10} %" in headline.reason
     if verdict == "inconclusive":
         assert re.search(r"inconclusive difference .* \d.* instead of .*\d %", keys["headline"])
     if verdict == "fail":
