@@ -66,10 +66,8 @@ def model_of(folder, turn):
     return fowtio.build(replace(study, settings=study.settings.linear))
 
 
-@pytest.mark.parametrize(
-    "turn",
-    [pytest.param(37, marks=pytest.mark.extended), pytest.param(180, marks=pytest.mark.slow)],
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("turn", [37, 180])
 def test_a_turned_hull_has_the_same_utilisations(tmp_path, turn):
     original, turned = (
         fowtio.fatigue_study(model_of(tmp_path, angle), cases=CASES, settings=SETTINGS)

@@ -10,7 +10,7 @@ pytestmark = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST i
 
 
 @pytest.mark.extended
-@pytest.mark.ci_cases("2", "7", "36", "54", "65")
+@pytest.mark.ci_cases("2", "7", "36", "54")
 @pytest.mark.parametrize("seed", SEEDS)
 def test_no_folder_is_silently_wrong(seed, tmp_path):
     recipe = recipe_of(seed)

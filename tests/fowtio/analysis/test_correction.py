@@ -130,7 +130,7 @@ def test_the_records_sample_an_undamped_resonance_evenly():
     assert sums.mean() == pytest.approx(1.0, abs=0.06)  # 2 exp(-8 π w) remains
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     """27 hours of nonlinear records give 3.1 MN above the mean, with a standard error of 5 %."""
     results = fowtio.analyse(taut.model, taut.cases)

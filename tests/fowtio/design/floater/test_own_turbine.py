@@ -119,7 +119,7 @@ def test_hull_file_study_and_python_give_the_same_tower_and_ballast(tmp_path):
         old.with_value("tower", replace(OC3, height=[10.0, 50.0]))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_sweep_has_the_life_and_the_stress_of_a_fatigue_study(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4.fowt")
     sea = fowtio.SeaState(significant_height=5.0, peak_period=7.0)
