@@ -27,7 +27,7 @@ import ast
 import importlib
 from pathlib import Path
 
-__version__ = "1.0.0"
+__version__ = "1.1.0"
 
 
 def _public_names() -> dict[str, str]:
