@@ -36,6 +36,9 @@ from fowtio_model.sizing.solids import (
 _STEEL = 210e9, 80.8e9  # E and G [Pa]
 _CONCRETE = 35e9, 14.6e9  # the same, uncracked; our assumption
 _STATIONS = 2.0  # diameters between the joints of a column or a tank, at most
+# Ballast is lumped at the joints. In a lying tank of n beams, the moments err by w (L / n)² / 8.
+_TANK_BEAMS = 8  # which makes that error 2 % of the moment w L² / 12 at a clamped end
+_SHORTEST_TANK_BEAM = 0.5  # of the diameter; a shorter tank has fewer beams
 _SAME_JOINT = 0.1  # of the diameter; shorter beams would only make the equations ill-conditioned
 _CONTACT = 0.05  # m; members with a smaller gap are attached to each other
 
@@ -90,6 +93,9 @@ class _Span:
         """Even ones at first; `joint_near` adds others."""
         part = self.part
         count = np.ceil(part.length / (_STATIONS * part.diameter)) if self.is_loaded else 1
+        if self.is_loaded and not part.upright:
+            most = np.ceil(part.length / (_SHORTEST_TANK_BEAM * part.diameter))
+            count = max(count, min(_TANK_BEAMS, most))
         return np.linspace(0.0, 1.0, int(count) + 1).tolist()
 
     def joint_near(self, point: NDArray) -> NDArray:
@@ -106,10 +112,14 @@ class _Span:
         if part.is_plate:
             return [rigid_section(0.0)] * 3
         material = (*(_CONCRETE if part.is_concrete else _STEEL), self.density)
-        sizes = between(part.size, between([low, high], [0.0, 0.25, 0.75, 1.0]))
+        fractions = between([low, high], [0.0, 0.25, 0.75, 1.0])
+        on_member = (nearest_fraction(self.member, point) for point in part.points(fractions))
+        shapes = zip(
+            between(part.size, fractions), map(self.member.wall_at, on_member), strict=True
+        )
         if part.sides:
-            return [box_section(*material, a, b, part.wall) for a, b in sizes]
-        return [tube_section(*material, diameter, part.wall) for diameter, _ in sizes]
+            return [box_section(*material, a, b, wall) for (a, b), wall in shapes]
+        return [tube_section(*material, diameter, wall) for (diameter, _), wall in shapes]
 
 
 def _spans(hull: Hull) -> Iterator[_Span]:

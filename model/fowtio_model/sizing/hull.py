@@ -62,6 +62,8 @@ class Member(MemberShape):
         diameter, so that a box keeps its two directions.
     wall : float
         Mean plate thickness, stiffeners included [m].
+    wall_taper : float
+        The growth of that thickness from start to end, over its mean.
     density, outfitting : float
         Of the material of the walls [kg/m³], and a factor on the mass of the shell.
     plated : (float, float)
@@ -77,11 +79,16 @@ class Member(MemberShape):
     axial_drag: float = 0.0
     side_drag: tuple[float, float] | None = None
     wall: float = 0.0
+    wall_taper: float = 0.0
     density: float = STEEL_DENSITY
     outfitting: float = 1.0
     plated: tuple[float, float] = (1.0, 1.0)
     ballast: bool = False
     hole: bool = False
+
+    def wall_at(self, fraction: float) -> float:
+        """Return the plate thickness [m] at a fraction of the length."""
+        return self.wall * (1 + self.wall_taper * (fraction - 0.5))
 
     def drag_area(self, heading: float = 0.0) -> float:
         """Return Cd times area [m²] in a horizontal flow with a heading [rad]."""

@@ -140,7 +140,8 @@ class MemberLayout:
         pieces = list(self._pieces())
         areas = [size.prod(axis=1) for _, size, _ in pieces]
         segments = []
-        for k, (ends, size, wall) in enumerate(pieces):
+        for k, (ends, size, walls) in enumerate(pieces):
+            wall = float(walls.mean())
             before = areas[k - 1][1] if k else 0.0
             after = areas[k + 1][0] if k + 1 < len(pieces) else 0.0
             # Of two pieces, the wider one has the plate between them, or else the first.
@@ -148,11 +149,11 @@ class MemberLayout:
                 self._plated(ends[0], wall, before / areas[k][0]) * (areas[k][0] > before),
                 self._plated(ends[1], wall, after / areas[k][1]) * (areas[k][1] >= after),
             )
-            segments.append(self._segment(ends, size, wall, plated))
+            segments.append(self._segment(ends, size, walls, plated))
         return segments
 
-    def _pieces(self) -> Iterator[tuple[NDArray, NDArray, float]]:
-        """Yield the positions (2,) of the ends of each piece, its size (2, 2) and its mean wall."""
+    def _pieces(self) -> Iterator[tuple[NDArray, NDArray, NDArray]]:
+        """Yield the positions (2,), sizes (2, 2) and walls (2,) at the ends of each piece."""
         stations = np.array(self.stations, dtype=float)
         for k in range(1, len(stations) - 1):
             if (stations[k] - stations[k - 1]) * self.length < SAME_POINT:
@@ -165,8 +166,8 @@ class MemberLayout:
             inner = [at for at in bulkheads if first + tolerance < at < last - tolerance]
             for ends in map(np.array, pairwise([first, *inner, last])):
                 local = (ends - first) / (last - first)
-                wall = float(between(self.wall[k : k + 2], local.mean()))
-                yield ends, between(self.size[k : k + 2], local), wall
+                sizes, walls = (between(x[k : k + 2], local) for x in (self.size, self.wall))
+                yield ends, sizes, walls
 
     def _plated(self, position: float, wall: float, covered: float) -> float:
         """Return the steel of a plate at a position, over that of a whole plate of the `wall`.
@@ -179,11 +180,13 @@ class MemberLayout:
         return max(1 - covered, 0.0)
 
     def _segment(
-        self, ends: NDArray, size: NDArray, wall: float, plated: tuple[float, float]
+        self, ends: NDArray, size: NDArray, walls: NDArray, plated: tuple[float, float]
     ) -> Member:
         points, spin = between(self.joints, ends), self.rotation
         if self.direction[2] < 0:  # a `Member` begins at its lower end
             points, size, plated, spin = points[::-1], size[::-1], plated[::-1], -spin
+            walls = walls[::-1]
+        wall = float(walls.mean())
         # The two plates of a thin heave plate cannot be thicker than the plate itself.
         room = np.ptp(ends) * self.length / max(sum(plated) * wall, 1e-12)
         start_plate, end_plate = np.multiply(plated, min(room, 1.0)).tolist()
@@ -196,6 +199,7 @@ class MemberLayout:
             sides=tuple(size[0]) if self.rectangular else None,
             spin=spin if self.rectangular else 0.0,
             wall=wall,
+            wall_taper=float(walls[1] - walls[0]) / wall if wall else 0.0,
             density=self.density,
             outfitting=self.outfitting,
             plated=(start_plate, end_plate),

@@ -7,6 +7,7 @@ Theory: docs/how-to/new_floaters.md#how-fowtio-completes-the-design
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
@@ -38,10 +39,19 @@ def wall_checks(hull: Hull, specific_weight: float, strength: float) -> list[Wal
     checks = []
     for member in hull.members:
         if member.interior is not None and not (member.is_concrete or member.hole):
-            head = max(WAVE_HEAD - member.bottom, _LEAST_HEAD)
-            pressure = _LOAD_FACTOR * specific_weight * head
-            checks.append(WallCheck(member, least_wall(member, pressure, strength)))
+            ends = (_check_at(member, fraction, specific_weight, strength) for fraction in (0, 1))
+            checks.append(max(ends, key=lambda check: check.utilisation))
     return checks
+
+
+def _check_at(
+    member: Member, fraction: float, specific_weight: float, strength: float
+) -> WallCheck:
+    """Check a member as if it had everywhere the wall and the pressure of one section."""
+    rise = member.points(fraction)[2] - min(member.start[2], member.end[2])
+    head = max(WAVE_HEAD - member.bottom - rise, _LEAST_HEAD)
+    needed = least_wall(member, _LOAD_FACTOR * specific_weight * head, strength)
+    return WallCheck(replace(member, wall=member.wall_at(fraction), wall_taper=0.0), needed)
 
 
 def least_wall(member: Member, pressure: float, strength: float) -> float:

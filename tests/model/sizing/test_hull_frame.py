@@ -105,6 +105,32 @@ def test_the_ballast_of_a_long_tank_is_spread_along_it():
     assert inner == pytest.approx([hull.tanks[0].capacity / 10] * 9, rel=0.002)
 
 
+def test_the_ballast_of_a_wide_pontoon_has_the_moment_of_a_uniform_load():
+    """The masses beyond the root of a cantilever give w L² / 2."""
+    layouts = [member("pontoon", (0, 0, -5), (40, 0, -5), (12.0, 7.0), tanks=WATER)]
+    hull, _, elastic = framed(layouts, (0, 0, -5), ballast=1.0)
+    _, _, empty = framed(layouts, (0, 0, -5))
+    full, of_plates = (
+        sum(body.mass * body.centre[0] for joint, body in frame.masses if joint[0] > 0)
+        for frame in (elastic, empty)
+    )
+    assert full - of_plates == pytest.approx(hull.tanks[0].capacity * 40 / 2, rel=0.01)
+
+
+@pytest.mark.parametrize("is_reversed", [False, True])
+def test_a_tapered_wall_is_judged_where_it_is_thin(is_reversed):
+    order = slice(None, None, -1 if is_reversed else 1)
+    column = member("column", *[(0, 0, -20), (0, 0, 10)][order], 10.0, tanks=WATER)
+    hull, _, elastic = framed([replace(column, wall=np.array([0.02, 0.08])[order])], (0, 0, 10))
+    for beam in elastic.frame.beams:
+        walls = np.interp(elastic.frame.joints[list(beam.joints), 2], [-20, 10], [0.02, 0.08])
+        assert [end.wall for end in beam.ends] == pytest.approx(walls)
+
+    thin, _, _ = framed([replace(column, wall=np.full(2, 0.02))], (0, 0, 10))
+    ((tapered,), (uniform,)) = (wall_checks(h, 1025 * 9.81, 300e6) for h in (hull, thin))
+    assert tapered.utilisation == pytest.approx(uniform.utilisation)
+
+
 @pytest.mark.parametrize("density", [1025.0, 2400.0])
 def test_the_ballast_of_a_standard_hull_lies_in_its_tanks(density):
     hull = replace(families.oc4(), ballast_density=density)
