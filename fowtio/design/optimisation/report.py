@@ -256,7 +256,7 @@ def _cards(result: OptimisationResult) -> list[Card]:
             # Equal ends of a range are written once.
             change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in value_ends))
             value_range = " to ".join(dict.fromkeys(map(number, value_ends)))
-            best = "best so far" if result.unfinished else "optimum"
+            best = "best so far" if result.unfinished or stage.is_cut_short else "optimum"
             best = best if stage.passes else "not passed"
             kind = best if stage.best is not None else f"{len(values)} picks"
             cards.append(
@@ -274,9 +274,7 @@ def _cards(result: OptimisationResult) -> list[Card]:
         Card(
             label="Designs evaluated",
             value=number(total, "", decimals=0),
-            note=(
-                f"in {sum(s.seconds for s in searches):.0f} s, including designs of earlier runs"
-            ),
+            note=f"in all runs; this run searched for {sum(s.seconds for s in searches):.0f} s",
         )
     )
     return cards

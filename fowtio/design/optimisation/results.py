@@ -44,6 +44,8 @@ class StageResult:
         All searches of this stage with their verifications, of which this is the best.
     slopes : mapping or None
         Those with which a local search has ended.
+    is_cut_short : bool
+        Whether that search has ended because it had tried as many designs as it may.
     """
 
     stage: Stage
@@ -59,6 +61,7 @@ class StageResult:
     verification: Verification | None = None
     rounds: tuple[StageResult, ...] = ()
     slopes: Slopes | None = None
+    is_cut_short: bool = False
 
     @property
     def optimum(self) -> np.ndarray | None:

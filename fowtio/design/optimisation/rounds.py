@@ -217,7 +217,7 @@ class StageSearch:
         self.unverified = archive
         if known := len(archive.violation):
             log.info(f"{known} designs known")
-        slopes = last.slopes if last else None
+        slopes, is_cut_short = last.slopes if last else None, False
         if is_local:
             # A winner that has failed the full verdict is only repaired. The farther the next one
             # lies from it, the less accurate are the corrections that this verdict has given.
@@ -229,6 +229,7 @@ class StageSearch:
             slopes = descend(
                 archive, stage.objectives[0], parts, start, *limits, repairs=repairs, rough=is_rough
             )
+            is_cut_short = len(archive.visited) >= budget
         else:
             log.info(f"{space.size:,} designs in its space")
             search(
@@ -245,7 +246,7 @@ class StageSearch:
         result = _result(
             stage, constraints, archive, model, self.done, self.reference_values, began
         )
-        return replace(result, slopes=slopes)
+        return replace(result, slopes=slopes, is_cut_short=is_cut_short)
 
 
 def _has_failed(result: StageResult) -> bool:

@@ -60,11 +60,15 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
     if is_final and not (stage.passes or stage.archive.feasible[stage.shown]):
         text += (
             " This design only comes closest, because"
-            f" {why_infeasible(stage.archive)}. Vary what the next steps name,"
-            " such as the tower and the chains, or widen the bounds."
+            f" {why_infeasible(stage.archive)}. Vary what the next steps name, or widen the bounds."
         )
     elif not (stage.passes or result.study.must_pass):
         text += " The criteria were no constraints of the search; see MustPass."
+    if is_final and stage.is_cut_short:
+        text += (
+            " The search ended at its limit of designs, so a better one may exist. To continue it,"
+            " raise Designs in the table STAGES and repeat the command."
+        )
     if failed := findings.shown[name].loads.loads.failed:
         names = first_few(dict.fromkeys(case.name for case, _ in failed))
         text += f" There is no result for {names}. Settle these with OpenFAST, and omit their DLCs."

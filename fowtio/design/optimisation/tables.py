@@ -213,7 +213,7 @@ def _limit_with_parts(relaxation: Relaxation) -> str:
 def _held_variables(relaxation: Relaxation) -> str:
     sides = {"from falling": relaxation.holds_up, "from rising": relaxation.holds_down}
     texts = (
-        f"{side}: {', '.join(lowered(variable_label(variable)) for variable in held)}"
+        f"{', '.join(lowered(variable_label(variable)) for variable in held)} {side}"
         for side, held in sides.items()
         if held
     )

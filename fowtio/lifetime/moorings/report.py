@@ -119,8 +119,8 @@ def watch_circle(checks: MooringChecks) -> Drawing:
         group="moorings",
         title=f"Positions of the floater, up to {checks.watch_radius:.1f} m from the origin",
         caption="Mean position and outline of the expected extremes in each load case, with intact "
-        "moorings. Other directions were not evaluated. The positions are those of the hull's "
-        "origin, whereas the verdict has the offset of ElastoDyn's reference point.",
+        "moorings. The positions are those of the hull's origin, whereas the verdict has the "
+        "offset of ElastoDyn's reference point.",
         figure=Chart(panels=[scaled_panel("y [m]", curves, width=440.0, height=390.0)]),
     )
 

@@ -118,7 +118,7 @@ def _unchecked(study: FatigueStudy) -> Iterator[str]:
     else:
         yield "buckling and local strength of the hull's shell and of its joints, which are rigid"
         if study.directions.further:
-            yield "the members in other directions than the main one"
+            yield "the members' fatigue in other directions than the main one"
         if any(case.shutdown for case in study.loads.cases):
             yield "the members during a shutdown"
         if hull and any(member.is_concrete for member in hull.members):

@@ -117,3 +117,25 @@ def test_an_open_workbook_does_not_end_the_search(monkeypatch, tmp_path, caplog)
     monkeypatch.setattr(command, "_write_results", refuse)
     command._write_interim(None, tmp_path, None)
     assert "optimisation.xlsx" in caplog.text
+
+
+@pytest.mark.parametrize(("designs", "is_cut_short"), [(2, True), (20, False)])
+def test_a_search_knows_whether_its_limit_of_designs_has_ended_it(
+    monkeypatch, designs, is_cut_short
+):
+    """The cost is the only variable, so the optimum is its lower bound."""
+
+    def evaluate(model, x, names, *_):
+        values, count = x.repeat(len(names), axis=1), len(x)
+        return Evaluation(
+            names=tuple(names), values=values, violation=np.zeros(count), reason=("",) * count
+        )
+
+    monkeypatch.setattr(rounds, "evaluate", evaluate)
+    study = SimpleNamespace(site=None, hull=True, cost_case=None, polish=False)
+    model = SimpleNamespace(study=study, constraints=(), digest="", effort=HullFileDesigns.effort)
+    variable = DesignVariable(name="x", lower=1.0, upper=9.0, spacing=0.1)
+    space = DesignSpace(variables=(variable,), fixed={}, names=("x",))
+    stage = Stage(name="best", method="slopes", designs=designs, line=0)
+    found = StageSearch(stage, space, (), None, map, {}, {})._search(model, np.array([70]))
+    assert (found.is_cut_short, found.optimum[0] > 1.0) == (is_cut_short, is_cut_short)
