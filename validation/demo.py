@@ -197,7 +197,7 @@ def main(out: str = "results") -> None:
     here = Path.cwd()
     example = EXAMPLE.relative_to(here) if EXAMPLE.is_relative_to(here) else EXAMPLE
     story = steps(example, Path(out))
-    show(f"{INTRODUCTION} The five steps take a few minutes on two cores.")
+    show(f"{INTRODUCTION} The five steps take about a minute on two cores.")
 
     outcomes = []
     pool = ThreadPoolExecutor(2)

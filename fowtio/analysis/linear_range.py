@@ -28,11 +28,19 @@ _STIFFENING = 3.9
 _SKEWED_TENSION = 2 / 3  # skewness; above it, linear DELs are about a tenth too low
 
 
-def nonlinearities(result: LoadCaseResult) -> tuple[Nonlinearity, ...]:
-    """Return the effects that the linear statistics of a load case lack."""
+def nonlinearities(
+    result: LoadCaseResult, kinds: Sequence[str] = (ROTATION, LARGE_OFFSETS, TAUT, SHAPE)
+) -> tuple[Nonlinearity, ...]:
+    """Return the effects of some kinds that the linear statistics of a load case lack."""
     if result.known_nonlinearities is not None:
-        return result.known_nonlinearities
-    return (*_large_motions(result), *_taut_lines(result), *_changing_shapes(result))
+        return tuple(effect for effect in result.known_nonlinearities if effect.kind in kinds)
+    searches = {
+        ROTATION: _large_rotations,
+        LARGE_OFFSETS: _large_offsets,
+        TAUT: _taut_lines,
+        SHAPE: _changing_shapes,
+    }
+    return tuple(effect for kind in kinds for effect in searches[kind](result))
 
 
 def largest_angles(result: LoadCaseResult) -> dict[str, float]:
@@ -59,22 +67,24 @@ def _of_moorings(result: LoadCaseResult) -> tuple[str, ...]:
     return tuple(compress(names, follows_lines))
 
 
-def _large_motions(result: LoadCaseResult) -> Iterator[Nonlinearity]:
-    """Yield large rotations and offsets, unless they are mostly those of the equilibrium."""
+def _varies(result: LoadCaseResult, channels: Sequence[str], limit: float) -> bool:
+    """Return whether a motion near its limit is more than that of the equilibrium."""
     statistics = result.all_statistics
     deviations = np.maximum(statistics.extreme, statistics.extreme_below)
-    deviation = dict(zip(statistics.names, deviations.tolist(), strict=True))
+    return bool((deviations[np.isin(statistics.names, channels)] > _VARYING * limit).any())
 
-    def varies(channels: Sequence[str], limit: float) -> bool:
-        return any(deviation.get(name, 0.0) > _VARYING * limit for name in channels)
 
+def _large_rotations(result: LoadCaseResult) -> Iterator[Nonlinearity]:
     angles = largest_angles(result)
     large = [f"{name} of {size:.0f}°" for name, size in angles.items() if size > LARGE_ANGLE]
-    if large and varies([*COMPONENTS[HEEL], "PtfmYaw"], np.radians(LARGE_ANGLE)):
+    if large and _varies(result, [*COMPONENTS[HEEL], "PtfmYaw"], np.radians(LARGE_ANGLE)):
         cause = f"the floater reaches a {' and a '.join(large)}"
-        yield Nonlinearity(ROTATION, cause, statistics.names, max(angles.values()))
+        yield Nonlinearity(ROTATION, cause, result.all_statistics.names, max(angles.values()))
+
+
+def _large_offsets(result: LoadCaseResult) -> Iterator[Nonlinearity]:
     depth, offset = result.model.depth, largest_offset(result)
-    if offset > LARGE_OFFSET * depth and varies(COMPONENTS[OFFSET], LARGE_OFFSET * depth):
+    if offset > LARGE_OFFSET * depth and _varies(result, COMPONENTS[OFFSET], LARGE_OFFSET * depth):
         cause = f"the floater reaches an offset of {offset:.0f} m in {depth:g} m of water"
         yield Nonlinearity(LARGE_OFFSETS, cause, _of_moorings(result), offset)
 

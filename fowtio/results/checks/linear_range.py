@@ -52,7 +52,7 @@ def _changing_shapes(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 def _uncorrected(item: LoadCaseResult, *kinds: str) -> Iterator[Finding]:
     """Report the effects of some kinds that the statistics of a load case lack."""
-    for effect in (effect for effect in nonlinearities(item) if effect.kind in kinds):
+    for effect in nonlinearities(item, kinds):
         results, error = _ERRORS[effect.kind]
         channels = effect.channels
         if effect.kind == TAUT:  # the offsets are corrected too, but hardly change

@@ -48,7 +48,7 @@ def test_line_dynamics_do_not_hide_a_taut_line(taut):
     """Six hours of nonlinear records give 9.45 ± 0.31 MN, and the linear model 7.74 MN."""
     model, _ = with_mooring_physics(taut.model)
     (result,) = fowtio.analyse(model, taut.cases, taut.settings)
-    (effect,) = (effect for effect in nonlinearities(result) if effect.kind == TAUT)
+    (effect,) = nonlinearities(result, [TAUT])
     assert effect.size == pytest.approx(1 - result.largest["T[1]"] / 9.45e6, abs=0.05)
 
 
