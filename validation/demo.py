@@ -202,8 +202,8 @@ def main(out: str = "results") -> None:
     outcomes = []
     pool = ThreadPoolExecutor(2)
     try:
-        # The export compiles C code and takes longest, so it starts at once on the second core.
-        order = sorted(story, key=lambda name: name != "fmu")
+        # In this order, both cores finish at about the same time.
+        order = ("fmu", "campbell", "explorer", "validation", "analysis")
         running = {name: pool.submit(outcome_of, story[name]) for name in order}
         for number, (name, step) in enumerate(story.items(), start=1):
             print(f"\n=== {number}. {step.title} ".ljust(WIDTH, "="))
