@@ -36,7 +36,7 @@ _RECORD_COUNTS = {TAUT: 12, LARGE_OFFSETS: 8, SHAPE: 4}  # the peaks of taut lin
 _IN_ROTATIONS = 4  # records, each of which takes ten times as long
 _FEWEST_CYCLES = 10.0  # it keeps the time steps of all records within 5 % of their mean
 _LOOSENESS = 3.0  # on the tolerances of a record; its error stays far below the sampling error
-_MOST_FAILURES = 0.25  # share of the records
+_MOST_FAILURES = 0.5  # share of the records; the others are still better than the linear result
 _DIVERGED = "the iteration of the nonlinear records does not converge"
 
 

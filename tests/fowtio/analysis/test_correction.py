@@ -64,7 +64,7 @@ def test_an_ordinary_load_case_needs_no_record(taut, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("failing", "hours"), [((), 6.0), ((1, 4), 5.0), ((0, 1), None), ((3, 5, 7, 9), None)]
+    ("failing", "hours"), [((), 6.0), (range(1, 7), 3.0), ((0, 1), None), (range(1, 8), None)]
 )
 def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
     def sines(result, given):
