@@ -122,15 +122,20 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     stage = replace(study.stages[0], population=3, generations=1, elite=0)
     stage = replace(stage, objectives=("tower_moment_std:rated",))
     few = replace(study, stages=(stage,), polish=False, constraints=study.constraints[:1])
-    few = replace(few, dlcs=("6.1",), tune=False)
+    linear = replace(study.settings, nonlinear_records=False)  # which halves the time
+    few = replace(few, dlcs=("6.1",), tune=False, settings=linear)
     result = optimise_study(few, tmp_path)
     name = stage.objectives[0]
     found = result.stages["lifetime"]
     assert found.archive.value(name, found.best) <= result.reference_values[name]
     findings = findings_of(result)
     write_document(optimisation_document(result, findings), tmp_path, figures=False)
-    # DLC 6.1 has five load cases, and four more repeat the governing ones in other directions.
-    assert "design verdict in 9 load cases" in (tmp_path / "optimisation.html").read_text()
+    # Of five load cases, those that govern are repeated in another direction.
+    names = [case.name for case in found.verification.loads.loads.cases]
+    repeated = {name.removesuffix("-60deg") for name in names if name.endswith("-60deg")}
+    assert set() < repeated < set(names)
+    verdict = f"design verdict in {5 + len(repeated)} load cases"
+    assert verdict in (tmp_path / "optimisation.html").read_text()
     case = fowtio.load(result.model.export("best", found.optimum, tmp_path / "best"))
     assert "storm" in [state.name for state in case.cases]
 

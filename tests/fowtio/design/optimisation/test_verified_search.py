@@ -286,6 +286,7 @@ def test_the_shutdowns_come_last_and_no_load_case_is_solved_again(tmp_path, monk
     monkeypatch.setattr(streaming, "_solve_task", counting)
     (tmp_path / "hull.toml").write_text(HULL)
     site = 'sardinia Site\n"1.2 5.1 6.1 6.4" DLCs\n"12 6 12" Bins\n1 Rounds\n'
+    site += "1.3 OverspeedLimit\n"  # the controller is not tuned
     variables = "--- DESIGN VARIABLES ---\nVariable Lower Upper Spacing\nwall 0 0.06 0.06\n"
     (tmp_path / "a.opt").write_text(SEARCH.partition("12 HeelLimit")[0] + site + variables)
     stage = optimise_study(fowtio.load_optimisation(tmp_path / "a.opt")).stages["best"]
