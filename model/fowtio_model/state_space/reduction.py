@@ -50,7 +50,9 @@ RADIATION_STEP, WAVE_STEP = 0.01, 0.003
 # Radiation data beyond this multiple of the band have little weight: their irregular frequencies
 # would limit the accuracy of the whole fit.
 NEAR_BAND = 1.2
-_MOST_JOINT_LOADS = 10  # the effort of fitting wave loads together grows with their number cubed
+# Wave loads that are fitted together have a half to a fifth of the error, but the effort grows with
+# their number cubed. A floater with three dynamic lines and a rotor in turbulence has about 20.
+_MOST_JOINT_LOADS = 30
 SPEED_RATE = "force_rotor_speed_velocity"
 """The signal that holds the angular acceleration of a controlled rotor."""
 
