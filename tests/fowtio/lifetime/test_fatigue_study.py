@@ -346,7 +346,7 @@ def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
     assert (document["life_years"], document["verdict"]["result"]) == (20, "failed")
     assert document["criteria"][0]["value"] == document["tower"]["fatigue_life_years"]
     report = (tmp_path / "loads.html").read_text("utf-8")
-    assert report.count("<table") <= 15
+    assert report.count("<table") <= 18  # with the design basis, changed values and settings
     assert report.count("<figure") <= 6
     assert document["total_hours"] == pytest.approx(HOURS_PER_YEAR)
     assert len(document["tower"]["damage"]) == 36
