@@ -124,8 +124,8 @@ def _advice(result: Calibration) -> list[str]:
     lists = " ".join(f"{label}: {', '.join(names)}." for label, names in groups.items() if names)
     return [
         "The fit covers only the fitted channels of the calibration cases, without their means, so"
-        f" it does not validate the model. {lists} For the next steps, see 'If the fit passes and"
-        " the validation fails' in the guide to calibration."
+        f" it does not validate the model. {lists} For the next steps, see 'Read the result'"
+        " on the manual's page 'Validate and calibrate'."
     ]
 
 

@@ -246,7 +246,7 @@ def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) 
         if texts:
             message = (
                 f"The results of {case.name!r} are not directly comparable, because the conditions"
-                f" differ. {'; '.join(texts)}."
+                f" differ: {'; '.join(texts)}."
             )
             remedy = "Give all sources the same sea and wind."
             alerts.append(

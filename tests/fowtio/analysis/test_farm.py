@@ -101,6 +101,11 @@ def test_shared_moorings_are_checked_and_may_have_a_leg_without_a_floater():
     assert any("lines 1, 2, 3 are stretched" in a.message for a in found.alerts)
 
 
+def test_a_coupled_body_without_mass_needs_no_centre_and_no_inertia(pair):
+    alerts = fowtio.analyse_farm(pair, [WAVES], QUICK).alerts
+    assert "unread_input" not in {alert.code for alert in alerts}
+
+
 def test_results_do_not_depend_on_the_axes_of_the_farm(pair):
     angle, storm = 2.0, pair.source.load_cases[1]
     turn = turn_about_z(angle)[:3, :3]

@@ -71,7 +71,11 @@ rows:
   table: bodies
   when: on_floater and x > 0.01 * PtfmMass
   text: fowtio includes the inertia of the body. OpenFAST 5.0 applies only its weight.
-- {used: Mass CG I Volume, table: bodies, when: on_floater, text: The body is fully submerged.}
+- used: Mass CG I Volume
+  table: bodies
+  when: on_floater
+  optional: true
+  text: The body is fully submerged.
 - not_modelled: CdA Ca
   table: bodies
   when: is_free and '|' in str(x)
