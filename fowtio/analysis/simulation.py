@@ -99,6 +99,8 @@ class Realisation:
         Rotor-effective wind speed [m/s], instead of a field.
     known_below : float
         Above this frequency [Hz], that wind is random too.
+    antithetic : bool
+        Whether the random wind inputs beside that wind have the opposite sign.
     disk_wind_std : float, optional
         Standard deviation of the wind speed within the disk in that wind [m/s].
     azimuth : (t,) array, optional
@@ -126,6 +128,7 @@ class Realisation:
     start: float = 0.0
     rotor_wind: np.ndarray | None = None
     known_below: float = np.inf
+    antithetic: bool = False
     disk_wind_std: float | None = None
     azimuth: np.ndarray | None = None
     release: Mapping[str, float] | None = None
@@ -425,6 +428,8 @@ def _wind(
     magnitudes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
     # Further channels add inputs, which must leave the phases of the others as they are.
     inputs = magnitudes * fourier.random_phasors(rng, magnitudes.T.shape).T  # (harmonics, inputs)
+    if given.antithetic:
+        inputs = -inputs
     if given.rotor_wind is not None:
         known_count = int(record.omega.searchsorted(2 * np.pi * given.known_below))
         inputs[:known_count, 0] = _amplitudes(given.rotor_wind, samples, known_count)

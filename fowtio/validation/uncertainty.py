@@ -169,7 +169,8 @@ def replay_figures(
     `unpaired` holds the `sampling_figures` of the records.
     """
     # A fraction r of the variance is independent in replay and records, so their correlation is
-    # ρ = 1 - r. Their ratio then scatters √(2 (1 - ρ²)) times as much as a record.
+    # ρ = 1 - r. Their ratio then scatters √(2 (1 - ρ²)) times as much as a record, or somewhat
+    # less if the replay has an antithetic draw.
     assert replay.random_fraction is not None
     in_wind = bool(replay.rotor_wind_source)
     random = np.maximum(replay.random_fraction, _WIND_MISMATCH if in_wind else 0.0)

@@ -228,14 +228,20 @@ def replay_simulated(
         _realisation(model.prediction, records, k, azimuth=azimuths[k], **wind)
         for k, wind in enumerate(winds)
     ]
-    simulated = _simulated(model.prediction, realisations)
+    # By chance, a random wind input is correlated with the given wind, which changes σ by several
+    # per cent. A second draw with the opposite sign cancels that (Hammersley and Morton, 1956).
+    is_partly_random = "rotor_wind" in winds[0] and model.point.wind is not None
+    opposite = [replace(given, antithetic=True) for given in realisations if is_partly_random]
+    simulated = _simulated(model.prediction, realisations + opposite)
     series = [_compared(one, records) for one in simulated]
-    by_record = tuple(sample_statistics(one, records.step, model.names) for one in series)
+    count = len(realisations)
+    by_record = tuple(_of_draws(series[k::count], records) for k in range(count))
     means = [
         np.concatenate([one[name][mean_from:] for one in simulated]).mean() for name in model.names
     ]
     statistics = replace(pooled_statistics(by_record, model.names), mean=np.array(means))
-    spectra = estimate(records.cut_waves, series, records.step, model.segment)
+    waves = [records.cut_waves[given.seed] for given in realisations + opposite]
+    spectra = estimate(waves, series, records.step, model.segment)
 
     # These are the response spectra due to waves and to wind. `model.of_cross_wind` is the part of
     # the latter that is due to wind inputs other than the rotor-effective speed.
@@ -260,8 +266,8 @@ def replay_simulated(
         spectrum=spectra.output_spectrum,
         wave_spectrum=model.through_window(of_waves),
         coherent_rao=spectra.coherent_rao,
-        series=series,
-        rotor_wind=[one["RotorWind"] for one in simulated] if source else None,
+        series=series[:count],
+        rotor_wind=[one["RotorWind"] for one in simulated[:count]] if source else None,
         rotor_wind_source=source,
         cross_wind_share=ratio(model.std(random_wind), statistics.std) ** 2 if source else 0.0,
         needs_wind_field=lacks_field and model.point.system.linear_turbine.turbulence is not None,
@@ -286,8 +292,15 @@ def _simulated(
         except ModelError as error:
             raise ReplayError(f"the simulation of the model fails: {error}", given.seed) from error
 
-    log.info(f"simulating {with_count(len(realisations), 'record')}")
+    record_count = len({given.seed for given in realisations})
+    log.info(f"simulating {with_count(record_count, 'record')}")
     return in_threads(simulate, realisations)
+
+
+def _of_draws(draws: Sequence[np.ndarray], records: Records) -> SampleStatistics:
+    """Return the statistics of one record from its replays (t, c) with different random inputs."""
+    each = [sample_statistics(draw, records.step, records.names) for draw in draws]
+    return replace(pooled_statistics(each, records.names), duration=each[0].duration)
 
 
 def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:

@@ -18,6 +18,7 @@ from fowtio.validation.reference.rotor_wind import (
     THRUST,
     recorded_rotor_wind,
 )
+from fowtio_model import fourier
 
 pytestmark = pytest.mark.extended
 
@@ -82,6 +83,19 @@ def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
         assert abs(found[evaluated].std_error) < most, evaluated
         if name == "rated" and evaluated != "PtfmHeave":  # its mean is 9 cm
             assert abs(found[evaluated].mean_error) < 0.02, evaluated
+
+
+@pytest.mark.slow
+def test_a_replay_hardly_depends_on_the_draw_of_the_unrecorded_wind(monkeypatch):
+    """Phases that are turned by 90° give an uncorrelated draw of the same turbulence."""
+    study = fowtio.load(case_folder("iea15_semi") / "semi.fowt")
+    first = errors(assemble_study(study), "above_rated")
+    draw = fourier.random_phasors
+    monkeypatch.setattr(fourier, "random_phasors", lambda *given: 1j * draw(*given))
+    second = errors(assemble_study(study), "above_rated")
+    for name in ("PtfmSurge", "T[1]"):
+        assert second[name].std != first[name].std
+        assert second[name].std == pytest.approx(first[name].std, rel=0.015)
 
 
 def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
