@@ -23,6 +23,8 @@ _CUT_OFF_OVER_PEAK = 2.5  # higher frequencies have at most 3.2 % of a sea's var
 _POINTS_PER_WAVE = 5  # the cubic interpolation needs four, also on the flank of the resonance
 _BYTES_PER_SAMPLE = 83  # per point and instant; the measured peak of OpenFAST 5.0 as it starts
 _WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
+_REGULAR_WAVES = 16  # periods in WaveTMax, after which SeaState repeats its waves
+_FEWEST_STEPS = 64  # per regular wave; linear interpolation then loses at most 0.12 % of it
 _SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
 
 
@@ -50,7 +52,7 @@ class RunWaves:
         """
         values = {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
         values |= self._sea_state | self._grid
-        # A deck's regular waves (WaveMod 1) or wave files (5 to 7) keep their duration and seed.
+        # Regular waves (WaveMod 1) and a deck's wave files (5 to 7) keep their duration and seed.
         if self._wave_model not in "1567":
             values |= {"WaveTMax": f"{period:g}", "WaveSeed(1)": str(seed)}
         if self.case.sea.kind != "still" and self.case.sea.spreading is not None:
@@ -97,7 +99,7 @@ class RunWaves:
         if (sea.heading or sea.spreading is not None) and counts[1] < counts[0]:
             counts[1], widths[1] = counts[0], widths.max()
 
-        if self._wave_model in "23457":  # irregular waves
+        if self._wave_model in "23457" or not self.keeps_waves:  # irregular or new waves
             counts = np.maximum(counts, self._counts(self._tower_frequency, widths))
             shortest_wave = min(self._number("WvHiCOff"), np.pi / self._number("WaveDT"))
             counts = np.minimum(counts, self._counts(shortest_wave, widths))
@@ -150,6 +152,8 @@ def _sea_state(case: LoadCase, deck_sea: DeckSea) -> dict[str, str]:
     }
     if sea.kind != "still":
         values |= _spectrum(sea, deck_sea)
+    if sea.regular:
+        values |= _regular_wave(sea)
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
         values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
@@ -190,3 +194,21 @@ def _spectrum(sea: SeaState, deck_sea: DeckSea) -> dict[str, str]:
         values["WaveTp"] = f"{sea.peak_period:g}"
         values["WavePkShp"] = '"DEFAULT"' if gamma is None else f"{gamma:g}"
     return values
+
+
+def _regular_wave(sea: SeaState) -> dict[str, str]:
+    """Values of a regular wave, whose period SeaState keeps.
+
+    SeaState rounds the number of steps in WaveTMax up to a product of small primes, and the period
+    to a divisor of that time. Powers of two for the steps and the waves need neither.
+    """
+    assert sea.band is not None
+    period = 2 / sum(sea.band)
+    steps = max(_FEWEST_STEPS, 2 ** np.ceil(np.log2(period / _WAVE_STEP)))
+    return {
+        "WaveMod": "1",
+        "WaveHs": f"{sea.significant_height / np.sqrt(2):g}",
+        "WaveTp": f"{period:g}",
+        "WaveDT": f"{period / steps:.10g}",
+        "WaveTMax": f"{_REGULAR_WAVES * period * (1 - 1e-6):.10g}",  # so that no step is added
+    }

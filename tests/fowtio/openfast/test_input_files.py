@@ -16,12 +16,14 @@ from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.output import read_output
 from fowtio.openfast.input_files import _recorded_tensions
 from fowtio.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
 from fowtio.progress import sent_to
 from fowtio.resources import case_folder
 from fowtio.study.study_file import load
 from fowtio_model.conventions import PLATFORM_DOFS
+from fowtio_model.environment.sea import regular_wave
 from fowtio_model.mooring.system import mooring_state
 from fowtio_model.turbine.aero.aerodynamics import Parked
 from fowtio_model.turbine.structure.blade import BLADE_DOFS
@@ -114,6 +116,26 @@ def test_the_cut_off_keeps_the_variance_of_a_short_sea(tmp_path):
     highest = min(sea.number("WvHiCOff"), np.pi / sea.number("WaveDT"))
     # This is the share of the Pierson-Moskowitz spectrum below the cut-off, in closed form.
     assert np.exp(-1.25 * (2 * np.pi / 3.0 / highest) ** 4) > 0.96
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
+@pytest.mark.parametrize("period", [7.854, 25.0])
+def test_openfast_makes_the_regular_wave_of_the_load_case(tmp_path, period):
+    study = load(case_folder("oc4_deepcwind") / "oc4.fowt")
+    storm = next(case for case in study.cases if case.name == "storm")
+    study = replace(study, cases=(replace(storm, sea=regular_wave(2.0, period)),))
+    _, (run,) = write_runs(study, tmp_path, Plan(seeds=1, duration=100.0, transient=0.0))
+    main = tmp_path / run.name / "main.fst"
+    main.write_text(set_values(main.read_text(), {"TMax": "26"}))
+    subprocess.run(["openfast", main], capture_output=True, check=True)
+    record = read_output(main.with_suffix(".outb"))
+    phase = 2 * np.pi * record.time / period
+    sinusoids = np.column_stack([np.cos(phase), np.sin(phase)])
+    elevation = record.channel("Wave1Elev")
+    amplitudes = np.linalg.lstsq(sinusoids, elevation)[0]
+    assert np.hypot(*amplitudes) == pytest.approx(1.0, rel=0.002)
+    assert sinusoids @ amplitudes == pytest.approx(elevation, abs=0.002)
 
 
 @pytest.mark.slow
