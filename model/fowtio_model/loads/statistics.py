@@ -189,6 +189,11 @@ class Statistics:
         values["wohler_exponent"] = np.full(self.mean.shape, self.exponent)
         for k, attribute in enumerate(ESTIMATES):
             values[f"{STATISTIC_KEYS[attribute]}_standard_error"] = self.standard_error[..., k]
+
+        # The minimum of a magnitude is not estimated; `minimum` only holds its bound of 0.
+        is_resultant = [name in self.cross_moments for name in self.names]
+        for key in ("expected_minimum", "expected_minimum_standard_error"):
+            values[key] = np.where(is_resultant, np.nan, values[key])
         return values
 
     @property

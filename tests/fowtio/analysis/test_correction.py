@@ -102,7 +102,8 @@ def test_an_unknown_azimuth_leaves_the_mean_and_no_negative_magnitude(taut, monk
     assert tension.mean_standard_error == pytest.approx(np.sqrt(0.5 / 11))  # of twelve cosines
     assert tension.expected_maximum == pytest.approx(31.0)
     assert tension.expected_minimum == pytest.approx(0.0, abs=1e-9)
-    assert result.resultants[OFFSET].expected_minimum == pytest.approx(0.0, abs=1e-9)
+    assert result.resultants.select([OFFSET]).minimum == pytest.approx([0.0], abs=1e-9)
+    assert np.isnan(result.resultants[OFFSET].expected_minimum)
 
 
 def test_a_variant_without_resultants_does_not_share_the_records_of_a_full_result(
