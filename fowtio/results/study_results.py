@@ -36,6 +36,7 @@ from fowtio.results.dataset import response_rows, study_dataset
 from fowtio.results.key_figures import governing_figures
 from fowtio.results.labelled import Labelled, NaturalModes, Plots, plots_of
 from fowtio.results.omitted_physics import (
+    OMITTED_PHYSICS,
     OmittedPhysics,
     governing_storms,
     omitted_physics_alerts,
@@ -139,7 +140,7 @@ class StudyResults(Results, Labelled):
         matrices, hydrodynamic coefficients and moorings. The attributes hold the settings, the
         alerts and `omitted_physics`.
         """
-        return self._solved().assign_attrs(self._further_attributes())
+        return with_omitted_physics_alert(self)._solved().assign_attrs(self._further_attributes())
 
     def _further_attributes(self) -> dict[str, str]:
         return {"omitted_physics": json.dumps(plain(self.omitted_physics))}
@@ -295,9 +296,14 @@ def _solve_model(model: StudyModel, store: ArrayStore | None) -> StudyResults:
     valid = tuple(
         item for item in results.case_results if not has_errors(results.alerts, item.case.name)
     )
+    return replace(with_omitted_physics_alert(results), case_results=valid)
+
+
+def with_omitted_physics_alert(results: StudyResults) -> StudyResults:
+    """Add the alert that needs further solutions, which `analyse` leaves out to save time."""
+    others = (alert for alert in results.alerts if alert.code != OMITTED_PHYSICS)
     too_low = omitted_physics_alerts(results, results.omitted_physics)
-    alerts = tuple(by_severity([*results.alerts, *too_low]))
-    return replace(results, case_results=valid, alerts=alerts)
+    return replace(results, alerts=tuple(by_severity([*others, *too_low])))
 
 
 def write_study_netcdf(results: StudyResults, path: Path) -> None:

@@ -51,7 +51,11 @@ from fowtio.results.report.members import (
 )
 from fowtio.results.report.variants import with_variants
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.study_results import StudyResults, write_study_netcdf
+from fowtio.results.study_results import (
+    StudyResults,
+    with_omitted_physics_alert,
+    write_study_netcdf,
+)
 from fowtio.results.tables import cable_data, cable_table
 from fowtio.study.building.source import source_of
 from fowtio_model.conventions import dof_unit
@@ -133,7 +137,7 @@ def write_results(
     require_type("results", results, StudyResults, "what fowtio.analyse returns")
     if not results.case_results:
         raise ValueError("there are no results to write: no load cases were solved")
-    document = run_document(results, sheets=sheets)
+    document = run_document(with_omitted_physics_alert(results), sheets=sheets)
     if not report:
         document = replace(document, cover=None)
     document = write_document(

@@ -10,7 +10,6 @@ import fowtio
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import steady_case
-from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
@@ -70,7 +69,7 @@ def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
 
     (storm,) = results.omitted_physics
     document = run_document(results)
-    write_document(document, tmp_path, figures=False)
+    fowtio.write_results(results, tmp_path, figures=False)
     assert solved == ["storm"]
     row = ("storm", storm.tension / 1e3, storm.tension_with_physics / 1e3)
     row += (storm.offset, storm.offset_with_physics)
@@ -83,6 +82,8 @@ def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
     saved = fowtio.load_results(tmp_path)
     assert saved.omitted_physics == saved["storm"].omitted_physics == (storm,)
     assert not saved["mild"].omitted_physics
+    assert [a.states for a in saved.alerts if a.code == OMITTED_PHYSICS] == [("storm",)]
+    assert results.to_xarray().attrs["alerts"] == saved.data.attrs["alerts"]
     del saved.data.attrs["omitted_physics"]  # as in a file of 1.0.0
     assert not saved.omitted_physics
 
