@@ -7,7 +7,7 @@ import math
 import re
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from html import escape
 from itertools import zip_longest
@@ -147,7 +147,7 @@ class Table:
     note: str = ""
     case: str = ""
     digits: int | None = None
-    whole: bool = False
+    whole: bool = field(default=False, compare=False)
     row_cases: tuple[tuple[str, ...], ...] = ()
 
     def __post_init__(self) -> None:

@@ -191,7 +191,9 @@ def shutdown_speed(model: Model, rated: float) -> float:
     return stated_shutdown_speed(model) or SHUTDOWN * rated
 
 
-@check("loads", "overspeed", "Check the gains and the floating feedback of the controller.")
+@check(
+    "loads", "overspeed", "Check the gains of the controller, or find better ones with fowtio tune."
+)
 def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report an expected maximum rotor speed above that at which the turbine shuts down.
 

@@ -36,6 +36,13 @@ def test_flexible_rotor(cli, oc4_folder, tmp_path):
     assert saved["stiffness"][heave, heave] == pytest.approx(3.836e6, rel=0.01)
 
 
+@pytest.mark.extended
+def test_the_details_do_not_repeat_a_table_of_the_summary(cli, oc4_folder, tmp_path):
+    files = sorted((oc4_folder / "linearisation/op11_flex").glob("main.[1-4].lin"))
+    done = cli("mbc", *files, "-o", tmp_path, "--details", "--no-figures")
+    assert done.out.splitlines().count("Natural frequency") == 1
+
+
 def test_a_spurious_stiffness_of_the_azimuth_leaves_the_modes_unchanged(oc4_folder, monkeypatch):
     """ROSCO's published files of the IEA 15 MW turbine have entries of this size."""
 
