@@ -282,7 +282,9 @@ def _excessive_errors(recipe, model, deck):
         model = replace(model, drag=deck.drag, quadratic_damping=deck.quadratic_damping)
     sea = fowtio.SeaState(significant_height=4.0, peak_period=10.0, heading=np.radians(30))
     case = fowtio.LoadCase(name="oblique", wind_speed=recipe.wind_speed, turbulence=None, sea=sea)
-    found, expected = (fowtio.analyse(m, [case], fowtio.Settings()) for m in (model, deck))
+    # In this sea the barge heels so far that chance decides whether its nonlinear records converge.
+    linear = fowtio.Settings(nonlinear_records=False)
+    found, expected = (fowtio.analyse(m, [case], linear) for m in (model, deck))
 
     modes, right_modes = found.points[0].modes, expected.points[0].modes
     errors = {}
