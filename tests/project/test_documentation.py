@@ -109,7 +109,10 @@ def run_guide(cli, tmp_path, monkeypatch, capsys):
             elif kind == "text":
                 assert set(text.splitlines()) <= set(printed.splitlines())
             for line in text.splitlines() if kind == "console" else ():
-                printed += _run(cli, _command(line.removeprefix("fowtio ")))
+                if line.startswith("cp "):
+                    shutil.copy(*line.split()[1:])
+                else:
+                    printed += _run(cli, _command(line.removeprefix("fowtio ")))
         assert list(Path("results").iterdir())
         return names
 
