@@ -229,7 +229,8 @@ def replay_simulated(
         for k, wind in enumerate(winds)
     ]
     # By chance, a random wind input is correlated with the given wind, which changes σ by several
-    # per cent. A second draw with the opposite sign cancels that (Hammersley and Morton, 1956).
+    # per cent. A second draw with the opposite sign cancels that (Hammersley and Morton 1956,
+    # "A new Monte Carlo technique: antithetic variates").
     is_partly_random = "rotor_wind" in winds[0] and model.point.wind is not None
     opposite = [replace(given, antithetic=True) for given in realisations if is_partly_random]
     simulated = _simulated(model.prediction, realisations + opposite)
