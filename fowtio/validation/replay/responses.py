@@ -34,6 +34,7 @@ from fowtio_model.timeseries.reconstruct import driven_by
 from fowtio_model.timeseries.sampling import ratio
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
+SHORT_REFERENCE = 7200.0  # s of records at full scale, below which a random wind is drawn twice
 OTHER_STARTS = 8  # replays after other waves, which show the effect of the unknown initial state
 
 
@@ -228,11 +229,13 @@ def replay_simulated(
         _realisation(model.prediction, records, k, azimuth=azimuths[k], **wind)
         for k, wind in enumerate(winds)
     ]
-    # By chance, a random wind input is correlated with the given wind, which changes σ by several
-    # per cent. A second draw with the opposite sign cancels that (Hammersley and Morton 1956,
-    # "A new Monte Carlo technique: antithetic variates").
+    # By chance, a random wind input is correlated with the given wind. This changes σ by several
+    # per cent in an hour, and falls with the square root of the duration. In a short reference, a
+    # second draw with the opposite sign cancels it (Hammersley and Morton 1956, "A new Monte Carlo
+    # technique: antithetic variates").
     is_partly_random = "rotor_wind" in winds[0] and model.point.wind is not None
-    opposite = [replace(given, antithetic=True) for given in realisations if is_partly_random]
+    is_paired = is_partly_random and records.total_duration < SHORT_REFERENCE * model.time_scale
+    opposite = [replace(given, antithetic=True) for given in realisations if is_paired]
     simulated = _simulated(model.prediction, realisations + opposite)
     series = [_compared(one, records) for one in simulated]
     count = len(realisations)
