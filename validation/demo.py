@@ -9,7 +9,7 @@ import subprocess
 import sys
 import textwrap
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -158,8 +158,10 @@ def describe_explorer(_: dict) -> str:
     )
 
 
-def document_of(command: list[str | Path]) -> dict:
-    """Run a command, and return its JSON document. The demo ends if the command does not pass."""
+def document_of(command: list[str | Path], after: list[Future[dict]]) -> dict:
+    """Run a command after others, and return its JSON document. The demo ends if one fails."""
+    for earlier in after:
+        earlier.result()
     arguments = [sys.executable, "-m", "fowtio", *command, "--json"]
     done = subprocess.run(arguments, capture_output=True, encoding="utf-8", errors="replace")
     if done.returncode:
@@ -168,8 +170,7 @@ def document_of(command: list[str | Path]) -> dict:
     return json.loads(done.stdout)
 
 
-def outcome_of(step: Step) -> Outcome:
-    documents = [document_of(command) for command in step.commands]
+def outcome_of(step: Step, documents: list[dict]) -> Outcome:
     warnings = [
         f"{alert['severity'].capitalize()}: {alert['message']} {alert['remedy']} [{alert['code']}]"
         for document in documents
@@ -202,13 +203,15 @@ def main(out: str = "results") -> None:
     outcomes = []
     pool = ThreadPoolExecutor(2)
     try:
-        # In this order, both cores finish at about the same time.
-        order = ("fmu", "campbell", "explorer", "validation", "analysis")
-        running = {name: pool.submit(outcome_of, story[name]) for name in order}
+        # Each name starts the next command of its step. In this order, both cores finish together.
+        running: dict[str, list[Future[dict]]] = {name: [] for name in story}
+        for name in ("campbell", "explorer", "fmu", "validation", "analysis", "fmu"):
+            command = story[name].commands[len(running[name])]
+            running[name].append(pool.submit(document_of, command, after=list(running[name])))
         for number, (name, step) in enumerate(story.items(), start=1):
             print(f"\n=== {number}. {step.title} ".ljust(WIDTH, "="))
             print(*(f"$ {line}" for line in step.command_lines), sep="\n", flush=True)
-            outcome = running[name].result()
+            outcome = outcome_of(step, [future.result() for future in running[name]])
             for paragraph in (outcome.finding, *outcome.warnings):
                 show(paragraph)
             outcomes.append(outcome)
