@@ -49,7 +49,8 @@ class FormatError(FowtioError):
             f"found {_shorten(found)}" if found else "",
         ]
         text = ", ".join(p for p in parts if p) or "cannot be read"
-        super().__init__(f"{where}: {text}" + (f". {hint}" if hint else ""))
+        self.text = f"{text}. {hint}" if hint else text
+        super().__init__(f"{where}: {self.text}")
 
 
 @dataclass(frozen=True)

@@ -68,8 +68,10 @@ if TYPE_CHECKING:
     import matplotlib as mpl
     import openpyxl
     import pandas as pd
+    import tomlkit
     import xarray as xr
     import yaml
 else:
     h5py, jinja2, joblib, yaml = map(_Library, ("h5py", "jinja2", "joblib", "yaml"))
+    tomlkit = _Library("tomlkit")
     mpl, openpyxl, pd, xr = map(_Library, ("matplotlib", "openpyxl", "pandas", "xarray"))

@@ -105,8 +105,6 @@ class LoadCase:
         Partial safety factor on the extremes; 0 for a fatigue load case.
     design_case : str
         Design load case of IEC 61400-3-2 that the load case belongs to; "/" joins several.
-    repeated_lines : tuple of int
-        Lines of further rows that have its name without a "+" before it.
     """
 
     name: str
@@ -125,7 +123,6 @@ class LoadCase:
     safety: float = 1.0
     design_case: str = ""
     line: int = 0
-    repeated_lines: tuple[int, ...] = ()
 
     def __post_init__(self) -> None:
         """Check the types and ranges of the fields, and that a shutdown suits the conditions."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, fields, is_dataclass, replace
@@ -10,7 +11,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.input_names import INPUTS, with_yaw_inertia_of
+from fowtio.analysis.input_names import INPUTS, input_path, with_yaw_inertia_of
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio_model.values import element
@@ -50,6 +51,13 @@ class Parameter:
     value: Any
     unit: str
     meaning: str
+
+
+def parameter_unit(name: str) -> str:
+    """Return the unit of a value or its elements by any of its names; "SI" for an unlisted one."""
+    path = re.sub(r"(\.\d+)+$", "", input_path(name) or name)
+    listed = {item.path: (item.unit,) for item in INPUTS.values()} | _ATTRIBUTES | _GAINS
+    return listed.get(path, ("SI",))[0]
 
 
 def parameters_of(model: Model) -> Iterator[Parameter]:

@@ -9,15 +9,8 @@ from typing import Any
 import numpy as np
 
 from fowtio.study.schemas.kinds import LENGTH, TEXT, choice, number
-from fowtio.study.schemas.schema import (
-    Schema,
-    TableSchema,
-    Value,
-    defaults_of,
-    entries,
-    entry,
-    read_by_schema,
-)
+from fowtio.study.schemas.reading import read_by_schema
+from fowtio.study.schemas.schema import Schema, TableSchema, Value, defaults_of, entries, entry
 from fowtio_model.sizing.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
 from fowtio_model.sizing.cost import PlateLayout, Prices
 from fowtio_model.sizing.energy import Finance

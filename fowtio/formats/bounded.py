@@ -109,13 +109,16 @@ def _require_bounded_yaml(path: Path, events: Iterator[Any]) -> None:
 
 
 @contextmanager
-def open_workbook(path: Path) -> Iterator[Any]:
-    """Open a workbook of openpyxl for reading; any fault in the block raises FormatError."""
+def open_workbook(path: Path, *, formulas: bool = False) -> Iterator[Any]:
+    """Open a workbook of openpyxl for reading; any fault in the block raises FormatError.
+
+    Its cells have the stored values of formulas, or else the `formulas` themselves.
+    """
     with _unreadable(path, "a readable workbook"):
         note_opened(path)
         with ZipFile(path) as archive:
             _require_size(path, sum(member.file_size for member in archive.infolist()))
-        with closing(openpyxl.load_workbook(path, read_only=True, data_only=True)) as book:
+        with closing(openpyxl.load_workbook(path, read_only=True, data_only=not formulas)) as book:
             yield book
 
 

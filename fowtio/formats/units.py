@@ -14,40 +14,53 @@ UnitOf = Callable[[str], str | None]
 """Returns the unit of the column with a name: empty if it has none, None for an unknown name."""
 
 _BRACKETS = re.compile(r"\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\]")
+_WITH_UNIT = re.compile(r"([-+\N{MINUS SIGN}.,\d][-+\d\s.,;eEdD]*?)(?<=[\d.])\s?([^-+\d\s.,;].*)")
+_SYMBOLS = re.compile(r"[^-\d\s.,·*^/()²³]+")  # of which a unit consists
+_SI = {"SI", "N", "m", "Nm", "s", "Ns", "Nms", "kg", "rad"}
 _BEFORE_UNIT = re.compile(r" in |[ _,/]+")
 # The sizes of units by their spellings, in lower case and without separators. If a spelling has
 # two meanings, such as "kn", the first holds unless the dimension is known.
 _SIZES = {
     "": {"": 1.0},
-    "time": {"s sec secs second seconds": 1.0, "ms": 1e-3, "min": 60.0, "h hr hrs hours": 3600.0},
+    "time": {
+        "s sec secs second seconds": 1.0,
+        "ms msec millisecond milliseconds": 1e-3,
+        "min minutes": 60.0,
+        "h hr hrs hours": 3600.0,
+        "days": 86400.0,
+    },
     "length": {
         "m metre metres meter meters": 1.0,
-        "cm": 1e-2,
-        "mm": 1e-3,
-        "ft feet": 0.3048,
-        "in": 0.0254,
+        "cm centimetres centimeters": 1e-2,
+        "mm millimetres millimeters": 1e-3,
+        "ft feet foot": 0.3048,
+        "in inch inches": 0.0254,
+        "yd": 0.9144,
+        "fathom fathoms": 1.8288,
+        "km": 1e3,
     },
     "angle": {
-        "rad radians": 1.0,
+        "rad radian radians": 1.0,
         "mrad": 1e-3,
         "deg degs degree degrees degt degreetrue degreestrue grad": radians(1.0),
     },
+    "mass": {"kg": 1.0, "t te tonne tonnes": 1e3, "lb lbs": 0.45359237},
     "force": {
         "n": 1.0,
         "kn": 1e3,
         "mn": 1e6,
         "kgf": 9.80665,
-        "tf te tonnes": 9806.65,
+        "tf te tonnes t": 9806.65,
         "lbf": 4.4482216,
         "kip kips": 4448.2216,
     },
     "speed": {
-        "m/s m/sec ms ms1 mps metersecond1": 1.0,
+        "m/s m/sec ms ms1 mps metersecond1 metres/second meters/second": 1.0,
         "cm/s cms cms1": 1e-2,
-        "km/h kmh kph": 1 / 3.6,
+        "km/h km/hr kmh kph km/hour kilometres/hour kilometers/hour": 1 / 3.6,
         "kn kt kts knot knots": KNOT,
-        "mph": 0.44704,
-        "ft/s": 0.3048,
+        "mph miles/hour": 0.44704,
+        "ft/s feet/second": 0.3048,
     },
     "acceleration": {"m/s2": 1.0, "cm/s2": 1e-2, "mm/s2": 1e-3, "g": 9.80665},
     "moment": {"nm": 1.0, "nmm": 1e-3, "knm": 1e3, "mnm": 1e6},
@@ -55,7 +68,15 @@ _SIZES = {
     "power": {"w": 1.0, "kw": 1e3, "mw": 1e6},
     "angular acceleration": {"deg/s2": radians(1.0)},
     "angle per speed": {"deg/m/s": radians(1.0)},
-    "stress": {"mpa": 1e6},
+    "stress": {"pa n/m2": 1.0, "kpa": 1e3, "mpa n/mm2": 1e6, "gpa": 1e9, "ksi": 6.894757e6},
+    "inertia": {"kgm2": 1.0, "tm2": 1e3},
+    "volume": {"m3": 1.0, "ft3": 0.3048**3},
+    "density": {"kg/m3": 1.0, "t/m3 g/cm3": 1e3},
+    "mass per length": {"kg/m": 1.0, "t/m": 1e3},
+    "life": {"years": 1.0, "months": 1 / 12},
+    "money": {"eur €": 1.0, "keur": 1e3, "meur": 1e6},
+    "other money": {"usd $ gbp £ nok": 1.0},
+    "metric, long or short tons": {"ton tons": 1.0},
     "fraction": {"fraction 1": 1.0, "% percent pct": 0.01},
     "frequency": {"hz 1/s": tau, "rad/s": 1.0},
     "time in a year": {"h h/a h/yr h/year hr/yr hours/year": 1.0},
@@ -140,7 +161,7 @@ def frequency_unit(unit: str) -> float | None:
 
 def froude_factor(unit: str, scale: float, density_ratio: float = 1.0) -> float:
     """Return the factor from model scale to full scale for a quantity in a known unit."""
-    length, density = _FROUDE[next(iter(_meanings(unit)))]
+    length, density = next(_FROUDE[kind] for kind in _meanings(unit) if kind in _FROUDE)
     return scale**length * density_ratio**density
 
 
@@ -148,6 +169,31 @@ def unit_factor(written: str, wanted: str) -> float | None:
     """Return the factor from one unit to another, or None if they are not of one dimension."""
     given, sizes = _meanings(written), _meanings(wanted)
     return next((given[kind] / size for kind, size in sizes.items() if kind in given), None)
+
+
+def conversion(written: str, wanted: str) -> float | None:
+    """Return the factor from the unit that a user wrote to that of an input, or None.
+
+    An input without a unit takes per cent. One with mixed or composite SI units, such as a
+    stiffness matrix, takes any SI units.
+    """
+    if factor := unit_factor(written, wanted.strip("-") or "fraction"):
+        return factor
+    are_si = all(set(_SYMBOLS.findall(unit) or "?") <= _SI for unit in (written, wanted))
+    is_same = _SYMBOLS.findall(written) == _SYMBOLS.findall(wanted)
+    return 1.0 if is_same or (are_si and (written == "SI" or not is_unit(wanted))) else None
+
+
+def number_and_unit(text: str) -> tuple[str, str]:
+    """Split a text such as "6.5 ft", "30°" or "0 0 -14 m". Any other text has an empty unit."""
+    match = len(text) < 1000 and _WITH_UNIT.fullmatch(text)
+    return (match[1], match[2]) if match and is_made_of_units(match[2]) else (text, "")
+
+
+def is_made_of_units(text: str) -> bool:
+    """Return whether a text is a known unit, or a product or quotient of such units."""
+    symbols = _SYMBOLS.findall(text)
+    return bool(symbols) and (is_unit(text) or all(s in _SI or is_unit(s) for s in symbols))
 
 
 def is_unit(text: str) -> bool:
@@ -161,7 +207,7 @@ def _meanings(unit: str) -> dict[str, float]:
     plain = re.sub(
         r"[\s·.*^()_⁻\N{MINUS SIGN}-]", "", re.sub("[°º]", "deg", unit.replace("²", "2"))
     )
-    plain = plain.replace("¹", "1")
+    plain = plain.replace("¹", "1").replace("³", "3")
     # The table ignores case, and has these prefixes as mega.
     milli = 1e-9 if plain.startswith(("mN", "mW")) else 1.0
     return {kind: size * milli for spelling, kind, size in _UNITS if spelling == plain.lower()}

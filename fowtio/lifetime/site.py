@@ -11,15 +11,8 @@ from fowtio.atomic import write_file
 from fowtio.study.load_case_table import Conditions
 from fowtio.study.load_cases import MAX_TIDE, TURBULENCE_CLASSES, turbulence_kind
 from fowtio.study.schemas.kinds import LENGTH, TEXT, choice, number
-from fowtio.study.schemas.schema import (
-    Contents,
-    Schema,
-    TableSchema,
-    Value,
-    entries,
-    entry,
-    read_by_schema,
-)
+from fowtio.study.schemas.reading import read_by_schema
+from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value, entries, entry
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio_model.describe import brief_repr
 from fowtio_model.environment.metocean.contours import wind_factor
@@ -107,7 +100,10 @@ class Site:
         "HighestWater", _ABOVE, "highest still water level of 50 years; DEFAULT: HighTide", None
     )
     record_years: float | None = entry(
-        "RecordYears", number(above=0), "years of the fitted record; DEFAULT: unknown", None
+        "RecordYears",
+        number("years", above=0),
+        "length of the fitted record; DEFAULT: unknown",
+        None,
     )
     directions: tuple[tuple[float, float, float], ...] = ((0.0, 1.0, 0.0),)
 

@@ -131,6 +131,8 @@ def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
     steps = np.diff(record.time)
     if WAVE not in columns or record.gaps or not np.allclose(steps, steps[:1], rtol=0.01):
         raise ModelError(f"{record.source}: expected the channel {WAVE} at even steps without gaps")
+    for note in record.notes:
+        log.warning(f"{record.source}: {note}.")
     known = {name: c.factor * record.channel(c.name).astype(float) for name, c in columns.items()}
     return np.linspace(record.time[0], record.time[-1], len(record.time)), known
 

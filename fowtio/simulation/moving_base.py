@@ -31,6 +31,7 @@ def motion_response(
 
     `result` is a load case of a model with a `moving_base`.
     """
+    alerts = list(motion.alerts)  # a long gap is refused before the export
     step = MOTION_STEP * result.model.time_scale
     steps = int(np.ceil(time[-1] / step))
     fmu_time = step * np.arange(steps + 1)
@@ -49,7 +50,7 @@ def motion_response(
 
     # The status must not be interpolated, and the FMU's log gives its reason.
     *series, in_range = values.T
-    alerts = [
+    alerts += [
         *(alert for alert in exported.alerts if alert.code == "state_space_unstable"),
         *_range_alerts(fmu_time[in_range < 0.5]),
         *_wind_alerts(motion, result.case),

@@ -9,7 +9,8 @@ from pathlib import Path
 from fowtio.alerts import WARNING, Alert
 from fowtio.formats.text import read_lines, read_text
 from fowtio.study.load_cases import LOAD_CASES
-from fowtio.study.schemas.schema import Contents, Schema, TableSchema, has_end
+from fowtio.study.schemas.scanning import has_end
+from fowtio.study.schemas.schema import Contents, Schema, TableSchema
 
 _SECTION = re.compile(r"\s*-{3,}\s*\w")  # a rule with a title
 _LOAD_CASES = re.compile(rf"\s*-{{3,}}\s*{LOAD_CASES.title}\b", re.IGNORECASE)

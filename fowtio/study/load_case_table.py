@@ -30,10 +30,10 @@ from fowtio.study.load_cases import (
     parse_load_cases,
 )
 from fowtio.study.scatter_matrix import AXIS, WindClass, is_scatter_matrix, scatter_columns
+from fowtio.study.schemas.columns import NamedColumns, spreadsheet_columns
 from fowtio.study.schemas.kinds import TEXT
 from fowtio.study.schemas.kinds import number as number_kind
 from fowtio.study.schemas.schema import REQUIRED, Schema, Value
-from fowtio.study.schemas.table_file import NamedColumns, named_columns
 from fowtio_model.conventions import HOURS_PER_YEAR
 from fowtio_model.environment.sea import peak_period_of
 
@@ -51,12 +51,8 @@ _COLUMNS = (
     *(replace(column, **_UNLIKE_STUDY.get(column.name, {})) for column in LOAD_CASES.columns),
     *SHUTDOWN_COLUMNS,
 )
-LOAD_CASE_FILE = Schema(
-    what="table of load cases",
-    sections={
-        "": (replace(LOAD_CASES, name="load cases", columns=_COLUMNS, minimum=1), *NOISE_BAND)
-    },
-)
+_TABLE = replace(LOAD_CASES, columns=_COLUMNS)
+LOAD_CASE_FILE = Schema(what="table of load cases", sections={"": (_TABLE, *NOISE_BAND)})
 
 _PROBABILITY, _TZ = "Probability", "Tz"
 _BY_NAME = {
@@ -82,6 +78,7 @@ _OF_RECORDS = {  # directions are left out, because those of a record are compas
     "current_speed": "Current",
 }
 _RAREST_WIND = 1e-4  # probability of exceedance, about an hour in a year
+_LARGEST_PERIOD_RATIO = 3.0  # Tp / Tz; it is 1.4 for one peak, and more beside a swell
 _ROUNDING = 0.02  # by which rounded probabilities may add up to more than 1
 
 
@@ -186,7 +183,7 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     """
     path = Path(path)
     conditions = conditions or Conditions()
-    table = read_table(path, _unit_of, is_wanted=_is_wanted)
+    table = read_table(path, _unit_of, _meaning_of, is_wanted=_is_wanted)
     if is_scatter_matrix(table):
         sheets = (read_table(path, _unit_of, sheet=t.sheet.name) for t in table.other_sheets)
         columns, alerts = scatter_columns(table, sheets, conditions.wind_classes())
@@ -268,8 +265,12 @@ def _column(name: str) -> Value | None:
 def _unit_of(name: str) -> str | None:
     """Return the unit of a column, or none for the corner of a scatter matrix."""
     if column := _column(name):
-        return column.kind.unit or ("%" if column.name in ("Turbulence", _PROBABILITY) else "")
+        return "%" if column.name == _PROBABILITY else column.kind.unit
     return "" if AXIS.match(name) else None
+
+
+def _meaning_of(name: str) -> str:
+    return column.name if (column := _column(name)) else name.lower()
 
 
 def _is_wanted(table: CellTable) -> bool:
@@ -277,23 +278,13 @@ def _is_wanted(table: CellTable) -> bool:
 
 
 def _table_columns(table: CellTable) -> NamedColumns:
-    """Return the cells of a table of load cases, with the turbulence in per cent."""
+    """Return the cells of a table of load cases in the units of a study."""
     if not table.lines:
         raise table.error(None, "headings and a load case in each row below them", "no rows")
-    columns = named_columns(table, _column, _COLUMNS)
+    columns = spreadsheet_columns(table, _column, _TABLE)
     for k, name in columns.meanings.items():
         if name == "WindSpeed" and measurement_height(table.headings[k]):
             raise table.error(None, "the wind speed at hub height, as WindSpeed", table.headings[k])
-    if cells := columns.cells.get("Turbulence"):
-        # Intensities that are all below 1 are fractions.
-        largest = max((number(cell) for cell in cells if is_number(cell)), default=0.0)
-        if columns.units["Turbulence"] in ("fraction", "-"):
-            columns.units["Turbulence"] = "fraction" if largest < 1 else ""
-        columns.convert("Turbulence", "%")
-        columns.units["Turbulence"] = columns.units["Turbulence"].removeprefix("%")
-        columns.cells["Turbulence"] = [
-            cell.removesuffix("%").strip() for cell in columns.cells["Turbulence"]
-        ]
     return columns
 
 
@@ -317,9 +308,8 @@ class _Completion:
 
     def derive(self) -> Iterator[Alert]:
         """Replace the column Probability by Hours and Tz by Tp; yield notes on the reading."""
-        for given, derived in ((_PROBABILITY, "Hours"), (_TZ, "Tp")):
-            if given in self.cells and derived in self.cells:
-                raise self._error(f"a column of {derived} or one of {given}", "both")
+        if _PROBABILITY in self.cells and "Hours" in self.cells:
+            raise self._error(f"a column of Hours or one of {_PROBABILITY}", "both")
         if _PROBABILITY in self.cells:
             yield self._add_hours(self.cells.pop(_PROBABILITY), self.units.pop(_PROBABILITY))
         if {"WindDir", "WaveDir", "CurrentDir"} & set(self.cells):
@@ -330,10 +320,19 @@ class _Completion:
         if _TZ in self.cells and "Hs" in self.cells:
             heights = self._numbers("Hs", self.cells["Hs"])
             periods = self._numbers(_TZ, self.cells.pop(_TZ))
+            given = self._numbers("Tp", self.cells.get("Tp", [""] * len(periods)))
+            for k, (peak, mean) in enumerate(zip(given, periods, strict=True)):
+                if peak and mean and not 1 <= peak / mean <= _LARGEST_PERIOD_RATIO:
+                    expected = f"a Tp of 1 to {_LARGEST_PERIOD_RATIO:g} times Tz"
+                    raise self._error(expected, f"{peak:g} and {mean:g} s", row=k)
+            periods = [0.0 if peak else mean for peak, mean in zip(given, periods, strict=True)]
             periods = peak_period_of(heights, periods, self._peak_factors(periods)).tolist()
-            self.cells["Tp"] = [f"{period:.6g}" if period else "" for period in periods]
-            self.units["Tp"] = self.units.pop(_TZ)
-            yield _note("Tp follows from Tz for the spectrum and the peak factor of each row.")
+            if (unit := self.units.pop(_TZ)) != "s":
+                raise self._error("Tz in seconds", f"[{unit}]")
+            if self._fill("Tp", [f"{period:.6g}" if period else "" for period in periods]):
+                yield _note("Tp follows from Tz for the spectrum and the peak factor of each row.")
+            if any(given):
+                yield _note("Tz has no effect in the rows that give Tp.")
 
     def _peak_factors(self, periods: list[float]) -> list[float]:
         """Return the JONSWAP peak factor of each row, for converting its Tz (`periods`) to Tp.
@@ -355,11 +354,9 @@ class _Completion:
             raise self._error("probabilities in [%] or [-]", f"[{unit}]")
         values = self._numbers(_PROBABILITY, [cell.removesuffix("%").strip() for cell in cells])
         names = self.cells.get("Name", [""] * len(cells))
-        by_case: dict[str | int, float] = {}
-        for k, (name, value) in enumerate(zip(names, values, strict=True)):
-            # Rows of one name (or +NAME) are seas of one load case, which counts once.
-            by_case.setdefault(name.removeprefix("+") or k, value)
-        total = sum(by_case.values())
+        # A row +NAME is a further sea of a load case, which counts once.
+        is_further = [name.startswith("+") and name[1:] in names for name in names]
+        total = sum(x for x, further in zip(values, is_further, strict=True) if not further)
 
         # Without a unit, a sum above 2 is taken to be in per cent.
         in_percent = unit == "%" or any(cell.endswith("%") for cell in cells)

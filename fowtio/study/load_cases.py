@@ -21,6 +21,7 @@ from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
 from fowtio.study.schemas.schema import Contents, TableSchema, Value
 from fowtio_model.environment.current import Current
 from fowtio_model.environment.sea import KINDS, SeaState, regular_wave
+from fowtio_model.names import nearest
 from fowtio_model.turbine.aero.aerodynamics import Parked
 
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
@@ -29,6 +30,7 @@ FROM_DECK = "deck"  # as a spectrum: the sea of the deck with all its options
 STILL = "still"  # as a current: none, whatever the deck has
 # An apostrophe before such a name keeps it from adding a sea, or from being no name.
 _SPECIAL_NAME = re.compile(r"'*(\+|-?\Z)")
+MAX_INTENSITY = 250.0  # %; the normal turbulence of class A+ is 215 % at 0.5 m/s
 MAX_TIDE = 20.0  # m; twice the highest on Earth, so a larger water level is a depth
 
 
@@ -40,9 +42,10 @@ def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
         return word if word in classes else intensity.read(written, folder)
 
     return Kind(
-        expected=f"a class ({', '.join(classes)}) or an intensity in per cent",
+        expected=f"a class ({', '.join(classes)}) or {intensity.expected}",
         read=read,
         write=lambda value: value if isinstance(value, str) else intensity.write(value),
+        unit=intensity.unit,
         options=tuple(map(str.lower, classes)),
     )
 
@@ -59,6 +62,9 @@ def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
         raise FormatError(path, expected="two numbers, frequency in Hz and spectrum in m2/Hz")
     frequency, density = values[:, 0], values[:, 1]
     text = " ".join(lines).lower()
+    if other := re.search(r"\b([cm]m|ft)(\^|\*\*)?[2²]|\bperiod ?[(\[]s|[(\[][km]hz", text):
+        hint = "Convert the file"
+        raise FormatError(path, None, "frequencies in Hz or rad/s, and m2", other[0], hint)
     factor = 1.0 if "rad/s" in text and "hz" not in text else 2 * np.pi
     return {"omega": factor * frequency, "spectrum": density / factor}
 
@@ -88,7 +94,7 @@ _SPECTRUM = Kind(
     path=True,
 )
 _CLASSES = (*TURBULENCE_CLASSES, *(EXTREME + c for c in TURBULENCE_CLASSES))
-TURBULENCE = turbulence_kind(_CLASSES, number("%", minimum=0, maximum=100))
+TURBULENCE = turbulence_kind(_CLASSES, number("%", minimum=0, maximum=MAX_INTENSITY))
 _SPEED = number("m/s", minimum=0)
 
 
@@ -112,6 +118,8 @@ _CURRENT = replace(
     options=(STILL,),
     path=True,
 )
+# A spreadsheet takes 1.2 for a number, and may save it as 1,2.
+_DESIGN_CASE = replace(TEXT, read=lambda written, folder: re.sub(r"(?<=\d),(?=\d)", ".", written))
 _PARKED = ("yaw_error", "blade_pitch", "azimuth")
 _SHARED_BY_SEAS = ("operation", "yaw_error", "shear", "shutdown")
 _SEA = {  # what a spectrum takes from the table
@@ -292,7 +300,7 @@ _LOAD_CASE = (
         "partial safety factor on extremes; 0: a fatigue load case",
         1.0,
     ),
-    Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),
+    Value("DLC", "design_case", _DESIGN_CASE, "design load case that the row belongs to", ""),
 )
 SHUTDOWN_COLUMNS = (
     Value(
@@ -306,10 +314,7 @@ SHUTDOWN_COLUMNS = (
     Value(
         "Gust",
         "gust",
-        replace(
-            turbulence_kind(TURBULENCE_CLASSES, number("m/s", above=0)),
-            expected=f"a class ({', '.join(TURBULENCE_CLASSES)}) or a speed in m/s",
-        ),
+        turbulence_kind(TURBULENCE_CLASSES, number("m/s", above=0)),
         "extreme operating gust during the shutdown",
         None,
     ),
@@ -528,37 +533,41 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
             line=line,
         )
 
-    return _merged_by_name(contents, contents.rows("cases", load_case))
+    return _with_further_seas(contents, contents.rows("cases", load_case))
 
 
-def _merged_by_name(contents: Contents, rows: Sequence[LoadCase]) -> tuple[LoadCase, ...]:
-    """Return one load case for each name among the rows; conflicts are noted in `contents`.
-
-    A row with the name of an earlier one, with or without a leading "+", adds its seas to it. The
-    lines of those without the "+" are kept in `repeated_lines`.
-    """
+def _with_further_seas(contents: Contents, rows: Sequence[LoadCase]) -> tuple[LoadCase, ...]:
+    """Return the load cases with the seas of their rows +NAME, and note conflicts."""
     cases: dict[str, LoadCase] = {}
     for row in rows:
-        is_continuation = row.name.startswith("+") and row.name[1:] in cases
+        name = row.name[1:]
+        if row.name.startswith("+") and (first := cases.get(name)):
+            _check_same_case(contents, first, row)
+            cases[name] = replace(first, more_seas=(*first.more_seas, *row.seas))
+            continue
+        plain_names = (other.name for other in rows if not other.name.startswith("+"))
+        if re.match(r"\+[^\W\d]\w", row.name) and (hint := nearest(name, plain_names)):
+            text = f"{row.name} adds a sea, but no load case {name!r} stands above it; {hint}"
+            contents.problem("cases", text, row.line)
         is_guarded = row.name.startswith("'") and _SPECIAL_NAME.match(row.name)
-        if is_continuation or is_guarded:
-            row = replace(row, name=row.name[1:])
-        first = cases.setdefault(row.name, row)
-        _check_same_case(contents, first, row)
-        if first is not row:
-            lines = first.repeated_lines + (() if is_continuation else (row.line,))
-            seas = (*first.more_seas, *row.seas)
-            cases[first.name] = replace(first, more_seas=seas, repeated_lines=lines)
+        case = replace(row, name=name) if is_guarded else row
+        if (first := cases.setdefault(case.name, case)) is not case:
+            text = (
+                f"line {first.line} has the name {case.name!r} too. For a load case of its own,"
+                f" write another name, such as {case.name}-2. To add a simultaneous sea, write"
+                f" +{case.name}"
+            )
+            contents.problem("cases", text, row.line)
     return tuple(cases.values())
 
 
 def _check_same_case(contents: Contents, first: LoadCase, row: LoadCase) -> None:
-    """Note a problem if a row differs in wind, Hours or Safety from the first of its load case."""
+    """Note a problem if a row +NAME differs from its load case in more than the sea."""
     if any(getattr(first, name) != getattr(row, name) for name in _SHARED_BY_SEAS):
-        text = f"two rows are named {row.name!r} but have different winds"
-        contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
+        text = f"{row.name} and {first.name} have different winds, currents or water levels"
+        contents.problem("cases", f"{text}; the seas of one load case share them", row.line)
     # A further row may repeat Hours and Safety of the first, or leave them blank or 0.
     safety = row.safety if (row.line, "safety") in contents.cells else first.safety
     if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):
-        text = f"two rows are named {row.name!r} but have different Hours or Safety"
+        text = f"{row.name} and {first.name} have different Hours or Safety"
         contents.problem("cases", f"{text}; give each load case its own name", row.line)

@@ -39,7 +39,7 @@ def matrix(size: int, unit: str) -> Kind:
     plain = numbers(unit)
 
     def read(written: str, folder: Path) -> np.ndarray:
-        values = plain.read(written.replace(";", " "), folder)
+        values = plain.read(written, folder)
         if len(values) not in (size, size**2):
             raise ValueError(f"there are {len(values)}")
         return np.diag(values) if len(values) == size else np.reshape(values, (size, size))
@@ -158,7 +158,13 @@ class Coefficient:
         return units.get(self.kind, "--")[self.targets[0] in PLATFORM_DOFS[3:]]
 
 
-COEFFICIENTS = TableSchema("NCoef", "coefficients", "COEFFICIENTS", entries(Coefficient))
+COEFFICIENTS = TableSchema(
+    "NCoef",
+    "coefficients",
+    "COEFFICIENTS",
+    entries(Coefficient),
+    unit_in_row=lambda column, row: "SI",
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -219,10 +225,13 @@ class Parts:
         "ServoFile", FILE, "ServoDyn file, for dampers, yaw bearing and generator", None
     )
     yaw_stiffness: float | None = entry(
-        "YawSpr", number(above=0), "stiffness of the yaw bearing in N m/rad, as in ServoDyn", None
+        "YawSpr", number("N m/rad", above=0), "stiffness of the yaw bearing, as in ServoDyn", None
     )
     yaw_damping: float | None = entry(
-        "YawDamp", _COEFFICIENT, "damping of the yaw bearing in N m s/rad, as in ServoDyn", None
+        "YawDamp",
+        number("N m s/rad", minimum=0),
+        "damping of the yaw bearing, as in ServoDyn",
+        None,
     )
     controller: Path | None = entry(
         "ControllerFile", FILE, "ROSCO's DISCON.IN, which closes the control loop", None

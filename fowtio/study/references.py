@@ -11,6 +11,7 @@ import numpy as np
 
 from fowtio.formats.series.channels import WAVE, ChannelName
 from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, RecordSetup, read_record
+from fowtio.progress import log
 from fowtio.study.load_cases import FROM_REFERENCE
 from fowtio.study.schemas.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, TableSchema, Value, defaults_of, entries, entry
@@ -355,6 +356,8 @@ def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference
         return reference
     rows[0]["spectrum"] = "still"  # so that an error below is reported only once
     records = [read_record(file, reference, {WAVE: "m"}) for file in reference.files]
+    for finding in (f for record in records for f in record.findings if f.prevents_pass):
+        log.warning(f"The spectrum of {reference.case!r} is too low: {finding.text}.")
     step = max(record.step for record in records)
     start = round(reference.discard / step)
     waves = [r.at_step(step).values.get(WAVE, np.empty(0))[start:] for r in records]

@@ -6,16 +6,20 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
+from math import isclose
 from typing import NamedTuple
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.errors import FormatError
+from fowtio.formats.metocean.columns import quantities_of
 from fowtio.formats.tables.cells import MISSING, REMARKS, TOTAL, is_value
+from fowtio.formats.tables.rows import RULE
+from fowtio.formats.tables.stated_units import Mention, UnitConflict, mentions, stated_unit
 from fowtio.formats.tables.table import CellTable
 from fowtio.formats.text import is_number, number
-from fowtio.formats.units import is_unit, unit_factor
-from fowtio.study.schemas.table_file import NamedColumns
+from fowtio.formats.units import is_unit, number_and_unit, unit_factor
+from fowtio.study.schemas.columns import NamedColumns
 from fowtio_model.conventions import HOURS_PER_YEAR
 
 WindClass = tuple[float, float, float]
@@ -31,6 +35,7 @@ AXIS = re.compile(
     re.IGNORECASE,
 )
 _WIND = re.compile(rf"\b(?:wind ?speed|[uv](?:hub)?)\s*([=:]?)\s*({_RANGE})\s*(.*)", re.IGNORECASE)
+_QUANTITIES = {"H": ("m", "height"), "T": ("s", "period"), "U": ("m/s", "speed")}
 _EXPECTED_CORNER = "the quantities of the rows and columns of a scatter matrix, such as Hs / Tp"
 _PAIRING = (
     "Wind and waves are paired by equal probability of exceedance: the highest seas of the scatter"
@@ -62,6 +67,8 @@ class _Matrix:
         Line and cells of each row, beginning with the classes of the columns.
     units : (str, str)
         Those of rows and columns, if they have a row of their own.
+    texts : list of Mention
+        The units in the titles and comments of its sheet.
     """
 
     table: CellTable
@@ -69,6 +76,7 @@ class _Matrix:
     titles: list[str]
     rows: list[tuple[int, list[str]]] = field(default_factory=list)
     units: tuple[str, str] = ("", "")
+    texts: list[Mention] = field(default_factory=list)
 
     @property
     def corner(self) -> str:
@@ -94,7 +102,22 @@ class _Matrix:
             raise self.error(_EXPECTED_CORNER, self.corner or "an empty corner")
         in_titles = dict(axis for title in self.titles for axis in _axes(title) if axis[1])
         units = zip(axes.items(), self.units, strict=True)
-        return {name: unit or below or in_titles.get(name, "") for (name, unit), below in units}
+        own = {name: unit or below or in_titles.get(name, "") for (name, unit), below in units}
+        return {name: self._stated_unit(name, unit) for name, unit in own.items()}
+
+    def _stated_unit(self, name: str, own: str) -> str:
+        """Return the `own` unit of a quantity such as Hs, or else that in a title or comment."""
+        usual, word = _QUANTITIES[name[0]]
+
+        def means(phrase: str) -> bool:
+            return phrase.lower() == word or any(q.endswith(word) for q in quantities_of(phrase))
+
+        try:
+            return stated_unit(name, own, usual, self.texts, means)
+        except UnitConflict as conflict:
+            hint = f"{conflict}. Write its unit in the corner, and no other in a title or comment"
+            line, unit, *_ = conflict.mention
+            raise self.error(f"one unit for {name}", unit, hint, line) from None
 
     def wind_speed(self) -> str:
         """Return the wind speed [m/s] of the corner, a title or the name of the sheet, if any."""
@@ -106,7 +129,8 @@ class _Matrix:
         ]
         if not (match := next(filter(None, matches), None)):
             return ""
-        if not (factor := unit_factor(match[5].strip("[]()\\/,;: ") or "m/s", "m/s")):
+        unit = self._stated_unit("U", match[5].strip("[]()\\/,;: "))
+        if not (factor := unit_factor(unit or "m/s", "m/s")):
             raise self.error("the wind speed at hub height, such as U=12 or U=11-13 m/s", match[0])
         return f"{sum(_limits(match)) / 2 * factor:g}"
 
@@ -120,6 +144,10 @@ class _Matrix:
             for k, (_, c) in enumerate(cells)
             if c and not (TOTAL.fullmatch(c) or REMARKS.fullmatch(c))
         }
+        if len(classes) > 1 and all(m and m[1] in ("<", "≤") for m in classes.values()):
+            # Each class reaches down to the limit of the one before, and the first stays open.
+            ends = sorted((_limits(m)[1], k) for k, m in classes.items() if m)
+            classes |= {k: _CLASS.fullmatch(f"{a:f}-{b:f}") for (a, _), (b, k) in pairwise(ends)}
         closed = sorted(_limits(m) for m in classes.values() if m and not m[1] + m[4])
         middles = [""] * len(cells)
         for k, match in classes.items():
@@ -146,6 +174,9 @@ class _Matrix:
         rows = self.middles([(line, cells[0]) for line, cells in body])
         places, texts = [], []
         for (line, cells), row in zip(body, rows, strict=True):
+            last = max((k for k, cell in enumerate(cells) if cell), default=0)
+            if last and not any(headings[last:]) and _is_sum(cells[last], cells[1:last]):
+                cells = cells[:last]
             for heading, column, cell in zip_longest(
                 headings[1:], columns, cells[1:], fillvalue=""
             ):
@@ -159,13 +190,29 @@ class _Matrix:
 
         wind, rows_are_heights = self.wind_speed(), next(iter(self.axes())).startswith("H")
         for (line, row, column), cell in zip(places, decimals, strict=False):
-            if not is_number(text := cell.rstrip(" %")) or number(text) < 0:
+            text, _ = number_and_unit(cell.removeprefix("<").strip())
+            if not is_number(text) or number(text) < 0:
                 raise self.error("an entry of 0 or more", cell, line=line)
             if number(text) and not column:
                 raise self.error("a class or Sum above it", cell, line=line)
             if number(text):
                 height, period = (row, column) if rows_are_heights else (column, row)
-                yield _Entry(line, wind, height, period, number(text))
+                occurrence = number(text) / 2 if cell.startswith("<") else number(text)
+                yield _Entry(line, wind, height, period, occurrence)
+
+
+def _amount(cell: str) -> float:
+    """Return the number in a cell, or 0 without one."""
+    text, _ = number_and_unit(cell.replace(",", "."))
+    return number(text) if is_number(text) else 0.0
+
+
+def _is_sum(cell: str, others: Sequence[str]) -> bool:
+    """Return whether a cell is the sum of others, which may be rounded to its last digit."""
+    digit = 10.0 ** -len(re.sub(r"^\d*[.,]?|\D.*", "", cell))
+    total = sum(map(_amount, others))
+    is_rounded = digit < 1 and abs(_amount(cell) - total) <= digit * len(others) / 2
+    return is_rounded or isclose(_amount(cell), total, rel_tol=0.01)
 
 
 def _axes(text: str) -> list[tuple[str, str]]:
@@ -185,20 +232,25 @@ def _matrices(table: CellTable) -> list[_Matrix]:
     """Return the scatter matrices that follow one another in a sheet."""
     matrices: list[_Matrix] = []
     titles: list[str] = []
+    texts = list(mentions(1, table.sheet.name))
     for line, text in enumerate(table.sheet.lines, start=1):
         cells = [_INTERVAL.sub(r"\1-\2", cell) for cell in table.row(line)]
+        for cell in (cell for cell in cells if not (_CLASS.fullmatch(cell) or is_value(cell))):
+            texts += mentions(line, AXIS.sub(r"\1", cell) if len(_axes(cell)) > 1 else cell)
         if text.startswith("#") or not any(cells):
             continue
         words = " ".join(filter(None, cells))
         if matrices and _continues(matrices[-1], line, cells):
             continue
         if start := _first_class(cells, titles):
-            matrices.append(_Matrix(table, start, titles, [(line, cells)]))
+            matrices.append(_Matrix(table, start, titles, [(line, cells)], texts=texts))
             titles = []
-        elif matrices and any(map(is_value, cells)) and not _WIND.match(words):
+        elif (
+            matrices and any(map(is_value, cells)) and not (_WIND.match(words) or RULE.match(words))
+        ):
             raise table.error(line, "a class such as 1.5 or 1-2, or Sum, before the entries", words)
         else:
-            titles += [words, *filter(None, cells)]
+            titles += [words.strip("-=* "), *filter(None, cells)]
     return matrices
 
 
@@ -218,14 +270,40 @@ def _continues(matrix: _Matrix, line: int, cells: list[str]) -> bool:
     if len(matrix.rows) == 1 and any(is_unit(unit) for unit in units if not is_value(unit)):
         matrix.units = units[0], units[1]
         return True
+    (top, headings), *body = matrix.rows
+    lower_ends = headings[matrix.start :]
+    if not (body or _CLASS.fullmatch(label)) and _are_upper_ends(entries, lower_ends):
+        classes = [
+            f"{a}-{b}" if is_value(b) else a for a, b in zip(lower_ends, entries, strict=False)
+        ]
+        corner = [
+            " ".join(pair).strip() for pair in zip(headings, cells[: matrix.start], strict=False)
+        ]
+        matrix.rows[0] = top, [*corner, *classes]
+        return True
+    if body and not any(cells[: matrix.start]) and any(entries):
+        above = list(zip_longest(*(row[matrix.start :] for _, row in body), fillvalue=""))
+        return all(map(_is_sum, entries, above, strict=False))
     if not (_CLASS.fullmatch(label) or TOTAL.fullmatch(label)):
         return False
-    if any(map(is_value, cells[: matrix.start - 1])):
-        raise matrix.error("one column of classes, such as 1-2", " ".join(cells), line=line)
+    if numbers := list(filter(is_value, cells[: matrix.start - 1])):
+        # The two ends of a class may have a column each. Such classes do not overlap.
+        joined = _CLASS.fullmatch(f"{cells[matrix.start - 2]}-{label}")
+        earlier = filter(None, (_CLASS.fullmatch(row[matrix.start - 1]) for _, row in body))
+        low, high = _limits(joined) if joined and len(numbers) == 1 else (0, 0)
+        if low >= high or any(a < high and low < b for a, b in map(_limits, earlier)):
+            raise matrix.error("one column of classes, such as 1-2", " ".join(cells), line=line)
+        cells = [*cells[: matrix.start - 2], "", f"{low:f}-{high:f}", *entries]
     if matrix.table.layout.separator == " " and len(cells) < len(matrix.rows[0][1]):
         raise matrix.error("0 in the empty cells between blanks", " ".join(cells), line=line)
     matrix.rows.append((line, cells))
     return True
+
+
+def _are_upper_ends(cells: Sequence[str], lower_ends: Sequence[str]) -> bool:
+    """Return whether a row ends each class of the row above where the next class begins."""
+    upper, lower = ([_amount(c) for c in row if is_value(c)] for row in (cells, lower_ends))
+    return len(upper) == len(lower) > 1 and upper[:-1] == lower[1:]
 
 
 def is_scatter_matrix(table: CellTable) -> bool:
@@ -273,6 +351,7 @@ def scatter_columns(
                 raise matrix.error(
                     "each class once", repeated, "Add them up, or give the wind as U=12", entry.line
                 )
+        _refuse_cumulative(matrix)
     entries = list(found.values())
     if not (total := sum(entry.occurrence for entry in entries)):
         raise matrices[0].error("a scatter matrix with entries above zero", "none")
@@ -314,6 +393,16 @@ def scatter_columns(
     for name, unit in zip(units, "ms", strict=True):
         columns.convert(name, unit)
     return columns, alerts
+
+
+def _refuse_cumulative(matrix: _Matrix) -> None:
+    """Raise FormatError if the entries under upper limits never fall, as cumulative sums do."""
+    rows = [row[matrix.start - 1 :] for _, row in matrix.rows[1:]]
+    entries = [list(map(_amount, row[1:])) for row in rows if row[0].startswith(("<", "≤"))]
+    steps = (zip(above, row, strict=False) for above, row in pairwise(entries))
+    if len(entries) > 2 and all(a <= b for pairs in steps for a, b in pairs):
+        hint = "If they are the share of each class, write the classes as ranges, such as 1-2"
+        raise matrix.error("the share of each class", "entries that look cumulative", hint)
 
 
 def _name(entry: _Entry, axes: Iterable[str]) -> str:
@@ -358,6 +447,13 @@ def _ambiguity_alerts(matrices: list[_Matrix], entries: list[_Entry]) -> Iterato
     cells = [cell for matrix in matrices for _, row in matrix.rows for cell in row]
     if any(match[1] + match[4] for match in map(_CLASS.fullmatch, cells) if match):
         yield _note("An open class of the scatter matrix is taken to be as wide as its neighbour.")
+    if any(
+        cell.startswith("<")
+        for matrix in matrices
+        for _, row in matrix.rows[1:]
+        for cell in row[matrix.start :]
+    ):
+        yield _note("An entry such as <0.01 of the scatter matrix counts with half of its limit.")
     if any("0" in (entry.height, entry.period) for entry in entries):
         text = (
             "The seas may be too low, because the scatter matrix has a class of 0. fowtio takes a"

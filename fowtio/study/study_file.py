@@ -23,8 +23,10 @@ from fowtio.formats.file_log import FileLog, logged_files
 from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
+from fowtio.formats.tables.stated_units import mentions
 from fowtio.formats.text import number_at, read_bytes, read_lines
 from fowtio.formats.turbine_table import read_turbine_table
+from fowtio.formats.units import unit_factor
 from fowtio.progress import log
 from fowtio.study.completeness import loss_alerts
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
@@ -68,6 +70,7 @@ from fowtio.study.schemas.kinds import (
     numbers,
     opened,
 )
+from fowtio.study.schemas.reading import read_by_schema
 from fowtio.study.schemas.schema import (
     Contents,
     Schema,
@@ -76,7 +79,6 @@ from fowtio.study.schemas.schema import (
     defaults_of,
     entries,
     entry,
-    read_by_schema,
 )
 from fowtio.study.variants import VARIANTS, InputChange, read_variants
 from fowtio_model.conventions import PLATFORM_DOFS
@@ -155,7 +157,12 @@ def _read_points(written: str, folder: Path) -> tuple[tuple[float, ...], ...]:
 
 def _read_frequencies(path: Path) -> tuple[float, ...]:
     """Frequencies [Hz] of a file."""
-    cells = (re.split("[#!]", text)[0].strip(" \t;,") for text in read_lines(path))
+    lines = read_lines(path)
+    for mention in (m for line, text in enumerate(lines, 1) for m in mentions(line, text)):
+        if unit_factor(mention.unit, "s") == 1 or unit_factor(mention.unit, "Hz") not in (None, 1):
+            hint = "Convert the file"
+            raise FormatError(path, mention.line, "frequencies in Hz", mention.unit, hint)
+    cells = (re.split("[#!]", text)[0].strip(" \t;,") for text in lines)
     rows = dropwhile(lambda row: not re.match(r"[-+.\d]", row[1]), enumerate(cells, start=1))
     frequencies = np.array([number_at(path, line, cell) for line, cell in rows if cell])
     if len(frequencies) < 10 or np.any(np.diff(frequencies, prepend=0.0) <= 0):

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import math
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 import numpy as np
 
+from fowtio.alerts import with_count
+from fowtio.analysis.input_names import input_path
 from fowtio.analysis.model import Model
+from fowtio.analysis.parameters import parameter_unit
 from fowtio.errors import ModelError
 from fowtio.study.schemas.kinds import TEXT, number, numbers
-from fowtio.study.schemas.schema import Contents, TableSchema, entries, entry
+from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, entry
 
 ORIGINAL = "original"
+_VECTORS = ("centre", "force")  # attributes whose elements are components, unlike lines or stations
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -20,7 +27,9 @@ class InputChange:
 
     variant: str = entry("Variant", TEXT, "name of the variant; several rows may have it")
     name: str = entry("Input", TEXT, "a name that fowtio check --parameters lists")
-    value: tuple[float, ...] | None = entry("Value", numbers(), "new value, in SI units", None)
+    value: tuple[float, ...] | None = entry(
+        "Value", numbers(), "new value, by default in SI units", None
+    )
     factor: float | None = entry(
         "Factor", number(), "factor on the old value, in place of Value", None
     )
@@ -47,15 +56,49 @@ class InputChange:
             )
         if self.value is None:
             assert self.factor is not None
+            if not np.any(old):
+                raise ModelError(f"{self.name} is 0, so a Factor changes nothing; give a Value")
             return model.scaled(self.name, self.factor)
-        if len(self.value) not in (1, np.size(old)):
-            expected = "one" if np.size(old) == 1 else f"one for all, or {np.size(old)}"
-            raise ModelError(f"{self.name} has {len(self.value)} values; expected {expected}")
-        # One number fills an array, and a matrix is given row by row.
-        return model.with_value(self.name, np.resize(self.value, np.shape(old)))
+        return model.with_value(self.name, self._shaped(np.array(self.value), np.shape(old)))
+
+    def _shaped(self, values: np.ndarray, shape: tuple[int, ...]) -> np.ndarray:
+        """Return the numbers as an array, which they give in the same way as in a study's entry."""
+        size = math.prod(shape)
+        is_square = len(shape) == 2 and shape[0] == shape[1]
+        is_vector = (input_path(self.name) or self.name).endswith(_VECTORS)
+        has_components = len(shape) > 1 or is_vector or self.name[-1].isdigit()
+        if len(values) == size:
+            return values.reshape(shape)
+        if is_square and len(values) == shape[0]:
+            return np.diag(values)
+        if len(values) == 1 and (not has_components or (is_square and not values[0])):
+            return np.full(shape, values[0])
+        expected = f"one for all, or {size}" if shape else "one"
+        if shape and has_components:
+            expected = (
+                f"{shape[0]} of the diagonal, or {size} row by row" if is_square else f"{size}"
+            )
+            expected += f". An index selects one, as in {self.name}{'.2' * len(shape)}"
+        count = with_count(len(values), "value")
+        raise ModelError(f"{self.name} has {count}; expected {expected}")
 
 
-VARIANTS = TableSchema("NVariants", "variants", "VARIANTS", entries(InputChange), names_inputs=True)
+def _unit_in_row(column: Value, row: Mapping[str, str]) -> str:
+    if column.key == "value":
+        return parameter_unit(row["name"])
+    # A factor of 102 % is clear, but one of 2 % or +60 % may be meant as a change.
+    is_clear = re.match(r"[5-9]\d|[1-9]\d\d", row[column.key])
+    return "" if is_clear else "a factor such as 1.02"
+
+
+VARIANTS = TableSchema(
+    "NVariants",
+    "variants",
+    "VARIANTS",
+    entries(InputChange),
+    names_inputs=True,
+    unit_in_row=_unit_in_row,
+)
 
 
 def read_variants(contents: Contents) -> tuple[InputChange, ...]:

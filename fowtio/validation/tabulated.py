@@ -76,7 +76,10 @@ def compare_table(
         channels=tuple(checked.values()),
         unmatched=table.unmatched,
         missing=tuple(name for name in units if name not in names),
-        findings=tuple(_findings(result, table, [n for n in names if (n, "std") not in small])),
+        findings=(
+            *table.findings,
+            *_findings(result, table, [n for n in names if (n, "std") not in small]),
+        ),
         prediction_duration=prediction.settings.duration,
         table=table,
         omega=result.omega,

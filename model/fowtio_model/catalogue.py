@@ -109,7 +109,7 @@ def _platform(
         Location.PLATFORM,
         motion,
         fmu_name=f"Platform.{motion}",
-        aliases=rf"Ptfm{elastodyn}i?|(?:B1|PRP){motion}|{motion}",
+        aliases=rf"Ptfm{elastodyn}i?|(?:B1|PRP){motion}|(?:Ptfm)?{motion}(?:_(?:[cm]?m|ft|deg|rad))?",
         lateral=lateral,
     )
 

@@ -48,7 +48,7 @@ _STUDY = {
     "no_load_cases": (
         "The table of load cases is empty, or the study has neither load cases nor a deck."
     ),
-    "duplicate_name": "Load cases share a name. Rows with equal names become simultaneous seas.",
+    "duplicate_name": "Load cases share a name, apart from upper and lower case.",
     "options": (
         "An option is implausible or has no effect, such as `DragTol` above"
         f" {conditions.LOOSE_TOLERANCE:g}."
@@ -445,7 +445,7 @@ _DESIGN = {
     "no_design": "The optimisation found no design that passes.",
 }
 _VALIDATION = {
-    "reference_data": "The reference data have a defect that can distort the comparison.",
+    "reference_data": "A record has a defect that can distort a comparison or a motion.",
     "not_compared": "Some records or coefficients could not be compared.",
     "no_replay": "A record could not be replayed, so only the prediction is compared.",
     "conditions_differ": "The compared sources have different waves, wind, depth or gravity.",

@@ -36,6 +36,7 @@ from fowtio.formats.bounded import parse_toml
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
 from fowtio.formats.version import check_first_line, with_version
+from fowtio.lazy import tomlkit
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
 from fowtio_model.names import nearest
@@ -750,23 +751,21 @@ def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
 
     Raises
     ------
-    ModelError
-        A value has no line of its own.
+    FormatError, ModelError
+        The file is no TOML, or lacks one of the values.
     """
-    lines = read_text(Path(path)).split("\n")
-    table, remaining = "", dict(values)
-    for k, line in enumerate(lines):
-        if header := _HEADER.match(line):
-            table = f"{header[1]}."
-        elif assignment := re.match(r"\s*([\w.]+)\s*=\s*", line):
-            name = table + assignment[1]
-            if name in remaining:
-                _, has_comment, comment = line.partition("#")
-                ending = f"  #{comment}" if has_comment else ""
-                lines[k] = f"{assignment[0]}{remaining.pop(name):.12g}{ending}"
-    if remaining:
-        raise ModelError(f"{path}: to vary {', '.join(remaining)}, give each a line of its own")
-    return "\n".join(lines)
+    text = read_text(Path(path))
+    if not values:
+        return text
+    parse_toml(Path(path), text)  # refuses what is not TOML, or nested too deeply
+    document = tomlkit.parse(text)
+    for name, value in values.items():
+        table, _, key = name.rpartition(".")
+        entries = document.get(table, {}) if table else document
+        if key not in entries:
+            raise ModelError(f"{path}: to vary {name}, write it into the file as a number")
+        entries[key] = tomlkit.value(f"{value:.12g}")
+    return document.as_string()
 
 
 def _wrong_tables(path: Path, kind: str, data: Mapping[str, Any], text: str) -> dict[str, Problem]:

@@ -28,15 +28,8 @@ from fowtio.study.schemas.kinds import (
     number,
     numbers,
 )
-from fowtio.study.schemas.schema import (
-    Contents,
-    Schema,
-    TableSchema,
-    Value,
-    entries,
-    entry,
-    read_by_schema,
-)
+from fowtio.study.schemas.reading import read_by_schema
+from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value, entries, entry
 from fowtio.study.study_file import (
     ANCHORS,
     DESIGN_BASIS,
@@ -97,7 +90,7 @@ def _read_bins(written: str, folder: Path) -> tuple[float, ...]:
     return widths
 
 
-_BINS = replace(numbers(), expected="three numbers from 0.25 to 20", read=_read_bins)
+_BINS = replace(numbers("m/s, m, s"), expected="three numbers from 0.25 to 20", read=_read_bins)
 _COST = Kind(expected="a cost file, or the name of one that comes with fowtio", read=_read_cost)
 _SITE = Kind(expected="a site file, or the name of one that comes with fowtio", read=_read_site)
 _TURBINE = Kind(expected=f"{', '.join(TURBINES)} or a deck (.fst)", read=_read_turbine)
@@ -398,6 +391,15 @@ _VARIABLES = (
 )
 _LIMITS = Value("Limit", "limit", _LIMIT, "limit, also by the reference or the optimum of a stage")
 _DESIGN = tuple(Value(d, d, _PLAIN, "-: as the stage's space has it", np.nan) for d in DIMENSIONS)
+
+
+def _quantity_unit(column: Value, row: Mapping[str, str]) -> str:
+    """Return the unit of a limit or a published value, which is that of its quantity."""
+    name = row["quantity"] if column is _LIMITS else column.name
+    quantity = QUANTITIES.get(name.partition(":")[0])
+    return quantity.unit if quantity else column.kind.unit
+
+
 OPTIMISATION_FILE = Schema(
     what="optimisation file",
     title="FOWTIO OPTIMISATION FILE",
@@ -413,7 +415,11 @@ OPTIMISATION_FILE = Schema(
         ),
         "CONSTRAINTS": (
             TableSchema(
-                "NConstraints", "constraints", "CONSTRAINTS", (*entries(ConstraintEntry), _LIMITS)
+                "NConstraints",
+                "constraints",
+                "CONSTRAINTS",
+                (*entries(ConstraintEntry), _LIMITS),
+                unit_in_row=_quantity_unit,
             ),
         ),
         "STAGES": (TableSchema("NStages", "stages", "STAGES", entries(Stage)),),
@@ -424,6 +430,7 @@ OPTIMISATION_FILE = Schema(
                 "PUBLISHED DESIGNS",
                 entries(Published) + _DESIGN,
                 user_column_kind=number(),
+                unit_in_row=_quantity_unit,
             ),
         ),
     },

@@ -43,6 +43,7 @@ QUANTITIES = {
             "wspd",
             "wind",
             r"ff\d*",
+            r"w\d+",
             r"wnd",
             rf"(\d+[ -]?h(ou)?r )?(mean |hub |average )*wind ?speed( mean| avg)?{_HEIGHT}",
             r"[uv] ?hub",
@@ -121,7 +122,7 @@ QUANTITIES = {
     "wind_heading": MetoceanQuantity(
         patterns=(
             r"wd(ir)? ?\d*m?",
-            "dd",
+            r"dd\d*|d\d{2,3}",
             r"wind (from |to |coming from |going to )?dir(ection)?.*",
             r"wind_?dir(ection)?.*",
         ),
@@ -137,7 +138,7 @@ QUANTITIES = {
             "dirm",
             "vmdr",
             "thq",
-            "pdir",
+            "pdir|dirp",
             "wavedir.*",
             r"(mean |peak )?(sea surface )?wave (from |to |coming from |going to )?dir(ection)?.*",
             "(wave ?)?dp",

@@ -28,16 +28,18 @@ from fowtio.formats.metocean.columns import (
 )
 from fowtio.formats.metocean.table import is_record, record_columns
 from fowtio.formats.metocean.times import is_time, time_columns, times
-from fowtio.formats.tables.cells import CODES, is_code, is_missing, missing_codes
+from fowtio.formats.tables.cells import CODES, is_code, is_missing, outlying_codes
 from fowtio.formats.units import unit_factor
 from fowtio.lazy import pd
 from fowtio_model.describe import brief_repr
 from fowtio_model.environment.sea import PERIOD_RATIOS
 
 _PLACE = ("latitude", "longitude", "lat", "lon")
-_PEAK_DIRECTION = re.compile(r"peak|pdir|dp|vped|maximum", re.IGNORECASE)
+_PEAK_DIRECTION = re.compile(r"peak|pdir|dirp|dp|vped|maximum", re.IGNORECASE)
 _SAMPLED = ("significant_height", "wind_sea_height", "wind_speed", "peak_period", *PERIOD_RATIOS)
 _LONGEST_STEP = 6 * 3600.0  # s; a quantity that is rarer is taken to have gaps, not a step
+_POINTS = "N NNE NE ENE E ESE SE SSE S SSW SW WSW W WNW NW NNW"
+_COMPASS = {point: 22.5 * k for k, point in enumerate(_POINTS.split())}  # deg
 _TITLES = {
     "wind_speed": "wind speed (m/s)",
     "wind_deviation": "standard deviation of wind speed (m/s)",
@@ -130,7 +132,7 @@ class Metocean:
     reading : tuple of (str, str)
         How a table was understood: its sheet, columns and rows.
     omissions : tuple of str
-        Sheets and rows that look like data, but are not read.
+        Sheets and rows that look like data but are not read, and data that look like codes.
     """
 
     time: np.ndarray
@@ -220,8 +222,7 @@ def read_metocean(
     day_first : bool, optional
         Whether 01/02/2020 is 1 February; needed only where both readings are possible.
     sentinels : tuple of float
-        Numbers that stand for missing values; those among the other values of their column are
-        kept.
+        Numbers that stand for missing values where they cannot be true.
     needs_time : bool
         If false, a table without times is read too. Its rows get consecutive hours from 1970, and
         the `step` of its report is zero.
@@ -252,17 +253,22 @@ def read_metocean(
         time = times(path, table, given_headings.get("time"), time_zone, day_first, faults.notes)
 
     # Convert each column to SI, with NaN for doubtful values.
-    values, column_report = {}, []
+    values, column_report, doubts = {}, [], source.omissions() if source else []
     for quantity, heading in names.items():
         stated_unit = (units or {}).get(quantity) or attributes.get(heading, "")
         column = table[heading]
         if quantity == "turbulence_intensity":
-            stated_unit, column = _intensity(
-                column, stated_unit or split_heading(heading)[1], faults
-            )
+            stated_unit = _intensity_unit(column, stated_unit or split_heading(heading)[1], faults)
         unit, factor = _unit(path, quantity, heading, stated_unit)
         raw = _numbers(column, quantity, faults)
         believable = _believable(raw, factor, quantity, sentinels, faults)
+        # Within the plausible range, a code may be a true value. So may any bearing.
+        kept = outlying_codes(raw, sentinels) & np.isfinite(believable)
+        if kept.any() and quantity not in HEADINGS:
+            doubts.append(
+                f"{raw[kept][0]:g} under {heading} is used as a true value in"
+                f" {_count(kept.sum(), 'row')}. If it stands for a missing one, empty these cells"
+            )
         # A buoy has the columns of sensors that it lacks.
         if np.all(faults.missing[quantity] | faults.sentinel[quantity]):
             faults.notes.append(f"{heading}: left out, because all its values are missing")
@@ -291,7 +297,11 @@ def read_metocean(
     unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
     unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
     step = record.report.step if has_time else 0.0
-    record = replace(record, report=replace(record.report, unused=unused, step=step))
+    record = replace(
+        record,
+        report=replace(record.report, unused=unused, step=step),
+        omissions=tuple(f"{path.name}: {text}" for text in doubts),
+    )
     if source is None:
         return record
     meanings = dict.fromkeys(taken, "time") | {h: QUANTITIES[q].what for q, h, *_ in column_report}
@@ -304,11 +314,7 @@ def read_metocean(
         },
         len(record.time),
     )
-    return replace(
-        record,
-        reading=tuple(reading),
-        omissions=tuple(f"{path.name}: {text}" for text in source.omissions()),
-    )
+    return replace(record, reading=tuple(reading))
 
 
 def _assumed_sense(quantity: str, heading: str, notes: list[str]) -> str:
@@ -433,15 +439,12 @@ def _unit(path: Path, quantity: str, heading: str, stated_unit: str) -> tuple[st
     return unit, factor
 
 
-def _intensity(column: pd.Series, unit: str, faults: _Count) -> tuple[str, pd.Series]:
-    """Return the unit and the cells of a turbulence intensity, which may be in per cent."""
-    text = column.astype(str)
-    if text.str.endswith("%").any():
-        return "%", text.str.rstrip(" %")
+def _intensity_unit(column: pd.Series, unit: str, faults: _Count) -> str:
+    """Return the unit of a turbulence intensity, which may be in per cent."""
     if not unit and pd.to_numeric(column, errors="coerce").median() > 1:
         faults.notes.append(f"{column.name}: taken as per cent")
-        return "%", column
-    return unit, column
+        return "%"
+    return unit
 
 
 def _numbers(column: pd.Series, quantity: str, faults: _Count) -> np.ndarray:
@@ -453,6 +456,9 @@ def _numbers(column: pd.Series, quantity: str, faults: _Count) -> np.ndarray:
         values = column.to_numpy(dtype=float)
     except ValueError:
         values = pd.to_numeric(column, errors="coerce").to_numpy(dtype=float)
+        if quantity in HEADINGS:
+            points = column.str.upper().map(_COMPASS).to_numpy(dtype=float)
+            values = np.where(np.isnan(points), values, points)
     bad = ~np.isfinite(values)
     missing = bad.copy()
     missing[bad] = [is_missing(str(cell)) for cell in column[bad]]
@@ -473,9 +479,7 @@ def _believable(
     values = raw * factor
     outside = (values < limits.low) | (values > limits.high)
     is_sentinel = is_code(raw, sentinels)
-    # Within the plausible range, only the other values tell a code. Any bearing may be a real one.
-    is_bearing = (quantity in HEADINGS) & (raw >= 0)
-    outside |= missing_codes(raw, sentinels) & ~is_bearing
+    outside |= outlying_codes(raw, sentinels) & (raw < 0)  # no compass shows −99°
     faults.sentinel[quantity] = outside & is_sentinel
     faults.out_of_range[quantity] = outside & ~is_sentinel
     return np.where(outside, np.nan, values)

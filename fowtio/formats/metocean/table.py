@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from dataclasses import replace
+from itertools import pairwise
 from pathlib import Path
+from statistics import fmean
 
 from fowtio.errors import FormatError
 from fowtio.formats.bounded import load_dataset
@@ -18,11 +21,15 @@ from fowtio.formats.metocean.columns import (
 from fowtio.formats.metocean.times import TIME_PARTS, is_time
 from fowtio.formats.tables.cells import split
 from fowtio.formats.tables.table import CellTable, read_table
-from fowtio.formats.units import is_unit
+from fowtio.formats.units import is_unit, split_unit
 from fowtio.lazy import pd
 
 type TableWithUnits = tuple[pd.DataFrame, dict[str, str]]
 _NETCDF = (b"CDF", b"\x89HDF")
+_GROUP = re.compile(
+    r"(total |combined |wind ?)(sea|waves?)|total|(total )?swell ?\d?", re.IGNORECASE
+)
+_OF_WAVES = re.compile(r"hs|hm0|t[pmze]\w{0,2}|dir[pm]?|[pm]dir|direction|height|period")
 
 
 def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], CellTable | None]:
@@ -35,12 +42,16 @@ def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], CellTable 
     """
     if read_head(path).startswith(_NETCDF):
         return *_netcdf(path), None
-    table = read_table(path, _unit_of)
+    table = read_table(path, _unit_of, _meaning_of)
     if not table.lines:
         raise table.error(None, "rows below the headings", "none")
+    table = _with_group_headings(table)
+    columns, stated = table.columns(), list(table.units)
+    for k in (k for k, heading in enumerate(table.headings) if quantities_of(heading)):
+        columns[k], stated[k] = table.in_one_unit(k, columns[k])
     # A first column without a heading numbers the rows.
-    columns = enumerate(zip(table.headings, table.columns(), strict=True))
-    cells = {h or f"column {k + 1}": c for k, (h, c) in columns if h or (k and any(c))}
+    pairs = enumerate(zip(table.headings, columns, strict=True))
+    cells = {h or f"column {k + 1}": c for k, (h, c) in pairs if h or (k and any(c))}
     known = [
         heading for heading in table.headings if _unit_of(split_heading(heading)[0]) is not None
     ]
@@ -49,12 +60,38 @@ def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], CellTable 
     table.require_values([cells[heading] for heading in known])
     numeric = [heading for heading in cells if not is_time(heading)]
     cells.update(zip(numeric, table.decimals([cells[h] for h in numeric], small=True), strict=True))
-    units = {
-        h: unit
-        for h, unit in zip(table.headings, table.layout.units, strict=True)
-        if unit.strip("-") and unit != h
-    }
-    return pd.DataFrame(cells, dtype=object), _legend_units(table) | units, table
+    units = {h: unit for h, unit in zip(table.headings, stated, strict=True) if unit.strip("-")}
+    return pd.DataFrame(cells, dtype=object), units | _legend_units(table), table
+
+
+def _with_group_headings(table: CellTable) -> CellTable:
+    """Return a table whose headings begin with the name of their group, such as "SWELL HS".
+
+    The names of the groups stand in the line above, as in MET Norway's NORA10.
+    """
+    layout, headings = table.layout, table.headings
+    above, own = table.sheet.lines[max(layout.heading - 1, 0)], table.sheet.lines[layout.heading]
+    names = [split_heading(heading)[0] for heading in headings]
+    if layout.separator == " ":  # each name stands above the middle of its columns
+        groups = {m[0]: fmean(m.span()) for m in re.finditer(r"\S+(?: \S+)*", above)}
+        places = [fmean(match.span()) for match in re.finditer(r"\S+(?: ?[(\[]\S+)?", own)]
+    else:  # or above the first of them
+        groups = {cell: k for k, cell in enumerate(split(above, layout.separator)) if cell}
+        places = list(range(len(headings)))
+    if len(places) != len(headings) or not any(map(_GROUP.fullmatch, groups)) or above is own:
+        return table
+
+    # A heading that comes again begins the next group of waves.
+    joined = list(headings)
+    waves = [k for k, name in enumerate(names) if _OF_WAVES.fullmatch(name)]
+    starts = [k for k in waves if names[k] == names[waves[0]]]
+    for start, end in pairwise([*starts, len(names)]):
+        members = [k for k in waves if start <= k < end]
+        middle = fmean([places[k] for k in members]) if layout.separator == " " else start
+        group = min(groups, key=lambda name: abs(groups[name] - middle))
+        for k in members if not re.match("total|combined", group, re.IGNORECASE) else ():
+            joined[k] = f"{group} {headings[k]}"
+    return replace(table, headings=tuple(joined), names=tuple(split_unit(h)[0] for h in joined))
 
 
 def is_record(path: Path, head: bytes) -> bool:
@@ -72,7 +109,13 @@ def _names_time(heading: str) -> bool:
 
 
 def _unit_of(name: str) -> str | None:
-    return "" if _names_time(name) else unit_of_quantity(name)
+    """Return the unit that a column has by default, or None for an unknown one."""
+    unit = "" if _names_time(name) else unit_of_quantity(name)
+    return "deg" if unit == "rad" else unit
+
+
+def _meaning_of(name: str) -> object:
+    return quantities_of(name) or name.lower()
 
 
 def _legend_units(table: CellTable) -> dict[str, str]:

@@ -27,9 +27,9 @@ _ISO = r"\d{4}-\d\d-\d\d([ T]\d\d:[\d:.]+ ?(Z|[-+][\d:]+)?)?"
 _DATE_AND_CLOCK = rf"^((?:{_PART})[-/., ]+(?:{_PART})[-/., ]+\d{{1,4}})[ T,-]*(.*)"
 TIME_PARTS = {
     "year": ("year", "yyyy", "yy", "yr", "jahr"),
-    "month": ("month", "mm", "mo", "mon", "monat"),
-    "day": ("day", "dd", "dy", "tag"),
-    "hour": ("hour", "hours", "hh", "hr", "hhmm", "stunde", "heure", "hora"),
+    "month": ("month", "mm", "mo", "mon", "monat", "m"),
+    "day": ("day", "dd", "dy", "tag", "d"),
+    "hour": ("hour", "hours", "hh", "hr", "hhmm", "stunde", "heure", "hora", "h"),
     "minute": ("minute", "mn", "min", "mm"),
 }
 

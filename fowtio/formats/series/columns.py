@@ -18,10 +18,10 @@ from fowtio.formats.text import number
 from fowtio.formats.units import channel_unit, split_unit
 from fowtio.lazy import pd
 
-_DAY = 86400.0  # s
-_UNIT = "ms|sec|[cm]m|ft|deg|rad|[kM]Nm?|Nm|rpm|[kM]W"  # that can hardly be a part of a name
+_HOUR, _DAY = 3600.0, 86400.0  # s
+_UNIT = "ms|m?sec|[cm]m|ft|deg|rad|[kM]Nm?|Nm|rpm|[kM]W"  # that can hardly be a part of a name
 _AFTER_NAME = re.compile(rf"(.+?)(?: / | in |,? (?=(?:{_UNIT}|m/s)$)|(?<=[^\W\d]) (?=[sm]$))(.+)")
-_SUFFIX = re.compile(rf"_({_UNIT})$")
+_SUFFIX = re.compile(rf"_({_UNIT}|(?<=[a-z]{{4}}_)[ms])$")  # but M_m and T_s may be names
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -136,14 +136,17 @@ def columns_of(table: CellTable, *, small: bool = False) -> Columns:
         numeric: Sequence[int] = range(len(names))
     else:
         numeric, cells = table.layout.numeric, table.columns()
+        with_names = replace(table, names=tuple(names), units=tuple(units))
+        for k in numeric:
+            cells[k], units[k] = with_names.in_one_unit(k, cells[k])
         texts = table.decimals([cells[k] for k in numeric], small=small)
         values = np.column_stack([_numbers(table, column) for column in texts])
         for k, column in zip(numeric, values.T, strict=True):
             if stamp := TIME_STAMP.fullmatch(cells[k][0]):
-                _to_elapsed_time(column, has_date=bool(stamp[2]))
+                _to_elapsed_time(
+                    column, _HOUR if stamp["minutes"] else np.inf if stamp[2] else _DAY
+                )
                 units[k] = "s"
-            elif cells[k][0].endswith("%"):
-                units[k] = "%"
         omitted = [
             names[k] or str(k + 1) for k, c in enumerate(cells) if k not in numeric and any(c)
         ]
@@ -170,18 +173,20 @@ def _numbers(table: CellTable, cells: Sequence[str]) -> np.ndarray:
     for k, cell in enumerate(cells):
         try:
             if stamp := TIME_STAMP.fullmatch(cell):
-                values[k] = pd.Timestamp(stamp[1].replace(",", ".")).timestamp()
+                values[k] = pd.Timestamp((stamp[1] or f"0:{cell}").replace(",", ".")).timestamp()
             elif not is_missing(cell):
-                values[k] = number(cell.rstrip(" %"))
+                values[k] = number(cell)
         except ValueError as error:
             hint = f"{error}; write a missing value as NaN or as an empty cell"
             raise table.error(table.lines[k], "numbers", cell, hint) from None
     return values
 
 
-def _to_elapsed_time(seconds: np.ndarray, *, has_date: bool) -> None:
-    """Convert time stamps (rows,) [s] in place to the time since the first row."""
-    if not has_date:  # the time of day restarts at midnight
-        passes_midnight = np.diff(seconds) < -_DAY / 2
-        seconds[1:] += _DAY * np.cumsum(passes_midnight)
+def _to_elapsed_time(seconds: np.ndarray, period: float) -> None:
+    """Convert time stamps (rows,) [s] in place to the time since the first row.
+
+    Their clock restarts after a `period` [s], such as at midnight.
+    """
+    restarts = np.diff(seconds) < -period / 2
+    seconds[1:] += np.cumsum(np.where(restarts, period, 0.0))
     seconds[:] = np.round(seconds - seconds[0], 6)

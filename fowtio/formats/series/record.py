@@ -106,6 +106,8 @@ class Record:
         Where each channel came from.
     names_in_file : tuple of str
         All channels of the file.
+    gaps : tuple of Gap
+        Where `values` are interpolated linearly, by the model's names.
     """
 
     source: str
@@ -115,6 +117,7 @@ class Record:
     origins: dict[str, FileChannel]
     names_in_file: tuple[str, ...]
     findings: tuple[ChannelFinding, ...]
+    gaps: tuple[Gap, ...] = ()
 
     @property
     def step(self) -> float:
@@ -190,6 +193,12 @@ def read_record(
 
     # Spectra, and the transfer of the waves from the probe to the origin, need even time steps.
     findings += _time_findings(series, series.time[in_window], [c.name for c in origins.values()])
+    jumps = _jumps(series.time[in_window])
+    gaps = [
+        Gap(name, *np.sqrt(scale) * np.array([gap.start, gap.end]))
+        for name, column in origins.items()
+        for gap in (*jumps, *(gap for gap in series.gaps if gap.channel == column.name))
+    ]
     step = float(np.median(np.diff(time[in_window])))
     time, values = _evenly(
         time[in_window], {n: values[n][in_window] for n in units if n in values}, step
@@ -204,6 +213,7 @@ def read_record(
         origins=origins,
         names_in_file=(*series.names, *series.invalid),
         findings=tuple(findings),
+        gaps=tuple(gaps),
     )
 
 
@@ -351,6 +361,13 @@ def _evenly(
     return even, {name: resample(even, time, y) for name, y in values.items()}
 
 
+def _jumps(time: np.ndarray) -> list[Gap]:
+    """Return where rows are missing."""
+    steps = np.diff(time)
+    late = np.flatnonzero(steps > GAP * np.median(steps))
+    return [Gap("all channels", *time[k : k + 2]) for k in late]
+
+
 def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> list[ChannelFinding]:
     """Return the reader's notes, and findings on uneven steps and on gaps in the named channels.
 
@@ -367,9 +384,7 @@ def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> li
         findings.append(ChannelFinding(NOTE, file, text))
 
     # A gap is a jump of the time, or a run of missing values in one channel.
-    jumps = [
-        Gap("all channels", *time[k : k + 2]) for k in np.flatnonzero(steps > GAP * usual_step)
-    ]
+    jumps = _jumps(time)
     for name in ("all channels", *names):
         ends = [(gap.start, gap.end) for gap in (*jumps, *series.gaps) if gap.channel == name]
         start, end = np.reshape(ends, (-1, 2)).clip(time[0], time[-1]).T

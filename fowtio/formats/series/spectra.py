@@ -12,9 +12,17 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, read_head, span
 from fowtio.formats.raft import RAFT_SPECTRA
-from fowtio.formats.series.channels import WAVE, FileChannel, find_channel, si_factor, unit_error
+from fowtio.formats.series.channels import (
+    NOTE,
+    WAVE,
+    ChannelFinding,
+    FileChannel,
+    find_channel,
+    si_factor,
+    unit_error,
+)
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
-from fowtio.formats.series.record import RecordSetup
+from fowtio.formats.series.record import RecordSetup, file_name
 from fowtio.formats.units import channel_unit, frequency_unit, froude_factor
 from fowtio.lazy import pd
 
@@ -37,6 +45,8 @@ class FrequencyTable:
         One-sided PSDs per rad/s, and amplitudes per metre of wave amplitude.
     unmatched : tuple of str
         The other columns.
+    findings : tuple of ChannelFinding
+        What the reader omitted or assumed.
     """
 
     source: str
@@ -46,6 +56,7 @@ class FrequencyTable:
     raos: dict[str, np.ndarray]
     origins: dict[str, FileChannel]
     unmatched: tuple[str, ...]
+    findings: tuple[ChannelFinding, ...] = ()
 
 
 def is_frequency_table(source: str | Path | pd.DataFrame, sheet: str = "") -> bool:
@@ -120,6 +131,7 @@ def read_frequency_table(
         spectra=spectra,
         raos=raos,
         origins=origins,
+        findings=tuple(ChannelFinding(NOTE, file_name(table.source), n) for n in table.notes),
         unmatched=tuple(n for n in table.names[1:] if all(n != c.name for c in origins.values())),
     )
 

@@ -16,7 +16,7 @@ from fowtio.formats.csv_file import as_cell
 from fowtio.formats.metocean.times import is_time
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
-from fowtio.formats.tables.cells import CODES, missing_codes
+from fowtio.formats.tables.cells import CODES, can_be_true, outlying_codes
 from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, distinct_names, series_format
 from fowtio.formats.units import channel_unit
 
@@ -66,7 +66,14 @@ def table_series(
 
     # Loggers mark missing values by special numbers. `_fill` interpolates all gaps in place.
     for name, y in zip(names, data.T, strict=True):
-        if (marked := missing_codes(y, codes)).any():
+        if not (marked := outlying_codes(y, codes)).any():
+            continue
+        if (kept := can_be_true(y, marked)).any():
+            notes.append(
+                f"{y[kept][0]:g} in {name} is used as a true value, first at {times[kept][0]:g} s;"
+                " if it stands for a missing one, leave these cells empty"
+            )
+        if (marked := marked & ~kept).any():
             notes.append(f"{y[marked][0]:g} in {name} is read as a missing value")
             y[marked] = np.nan
     gaps_by_column = [_fill(name, times, y) for name, y in zip(names, data.T, strict=True)]

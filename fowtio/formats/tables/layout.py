@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect
 from collections import Counter
 from collections.abc import Sequence
 from itertools import islice, pairwise, takewhile
@@ -11,10 +12,10 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.formats.tables.cells import MISSING, UNSTORED, is_missing, is_value, split
-from fowtio.formats.units import UnitOf, is_unit, split_unit
+from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
 
 SEPARATORS = (";", "\t", ",", "|", " ")
-SAMPLE = 200  # lines from which the layout is found; some providers describe every column
+SAMPLE = 200  # lines from which the layout is found, apart from comments
 COMMENT = ("#", "%", "!")
 _PREAMBLE = 6  # rows of numbers above the headings, such as channel numbers and gains
 REMARK = re.compile(r"[#%!]|\W*$|\W*[^\W\d]{2}")  # a comment, a rule, or a line of words
@@ -25,6 +26,10 @@ _FIRST_HEADING = re.compile(
 _COMMENT_SIGN = r"^[#%!]+ *(?=[\w(\[])"
 _ONLY_BRACKETS = re.compile(r'[-\s;,|"]*+((\([^()]*\)|\[[^\[\]]*\])[-\s;,|"]*+)++')
 _BLANKS = r"\s+(?![\s(\[])"  # that do not stand before a unit
+_BRACKETED = r"\((?:[^()]|\([^()]*\))*\)|\[[^\[\]]*\]"
+_UNIT_CELL = re.compile(rf"{_BRACKETED}|\S+")  # between blanks
+_HEADING_CELL = re.compile(rf"(?:{_BRACKETED}|\S)+(?:\s*(?:{_BRACKETED})(?:{_BRACKETED}|\S)*)*")
+_MOST_COMMENTS = 2000  # above a table; some providers describe every column
 
 
 class TableLayout(NamedTuple):
@@ -61,14 +66,18 @@ def by_headings(
 ) -> TableLayout | None:
     """Return the layout of a table whose headings `unit_of` knows, or None if no line has one."""
     best, best_rank = None, (False, 0, False, 1)
-    for k, line in enumerate(lines[:SAMPLE]):
+    length = SAMPLE + sum(line.startswith(COMMENT) for line in lines[:_MOST_COMMENTS])
+    plain = [
+        k for k, x in enumerate(lines[: 2 * length]) if x.strip() and not x.startswith(COMMENT)
+    ]
+    for k, line in enumerate(lines[:length]):
         if best and best_rank[:2] == (True, 2) and _is_row(line, best):
             break
-        below = [x for x in lines[k + 1 : k + 20] if x.strip() and not x.startswith(COMMENT)]
+        below = [lines[j] for j in plain[bisect(plain, k) :][:20]]
         signs = sorted((s for s in separators if s in line and s != " "), key="\t;|,".index)
         shared = [s for s in signs or " " if 2 * sum(s in x for x in below) >= len(below)]
         separator = (shared or signs or " ")[0] if len(separators) > 1 else "\t"
-        cells = _heading_cells(line, separator)
+        cells = heading_cells(line, separator)
         names = (split_unit(cell, unit_of)[0] for cell in cells if cell and not is_value(cell))
         known = sum(unit_of(name) is not None for name in names)
         known = min(known, 1) if any(map(is_value, cells)) else known
@@ -79,15 +88,18 @@ def by_headings(
         if known and rank >= best_rank:
             separator = separator if len(cells) > 1 else "\t"
             best, best_rank = TableLayout(separator, k, cells, [], 0, [], known), rank
-    if best is None:
-        return None
-    units, last = _units(lines, best.heading, best.separator, len(best.headings))
-    return best._replace(units=units, start=last + 1, rows=range(last + 1, len(lines)))
+    return best and with_units(best, lines, unit_of)
+
+
+def with_units(layout: TableLayout, lines: Sequence[str], unit_of: UnitOf) -> TableLayout:
+    """Return a layout that has its headings with the units beside them, and the rows below."""
+    units, last = _units(lines, layout, unit_of)
+    return layout._replace(units=units, start=last + 1, rows=range(last + 1, len(lines)))
 
 
 def _is_row(line: str, layout: TableLayout) -> bool:
     """Return whether a line has values, and fills at least half of the columns."""
-    cells = list(filter(None, split(line, layout.separator)))
+    cells = [] if line.startswith(COMMENT) else list(filter(None, split(line, layout.separator)))
     return any(map(is_value, cells)) and 2 * len(cells) >= len(layout.headings)
 
 
@@ -95,46 +107,104 @@ def _is_blank_table(lines: Sequence[str]) -> bool:
     return any(sum(map(is_value, line.split())) > 1 and "\t" not in line for line in lines)
 
 
-def _heading_cells(line: str, separator: str) -> list[str]:
-    """Split a line of headings or units, which may be a comment."""
+def heading_cells(line: str, separator: str) -> list[str]:
+    """Split a line of headings, which may be a comment."""
     line = re.sub(_COMMENT_SIGN, "", line)
     if separator == " " and '"' not in line:
-        return re.split(_BLANKS, line.strip())
+        return _HEADING_CELL.findall(line) or [""]
     return split(line, separator)
 
 
-def _units(lines: Sequence[str], heading: int, separator: str, width: int) -> tuple[list[str], int]:
-    """Return the units in a line beside the headings, and the index of the last of both lines."""
+def unit_cells(line: str, separator: str) -> list[str]:
+    """Split a line of units, which may be a comment, and remove their brackets."""
+    line = re.sub(_COMMENT_SIGN, "", line)
+    is_plain = separator == " " and '"' not in line
+    return list(map(_bare, _UNIT_CELL.findall(line) if is_plain else split(line, separator)))
 
-    def units_in(k: int) -> list[str]:
-        cells = split(re.sub(_COMMENT_SIGN, "", lines[k]), separator)
-        absent = [""] * (width - len(cells))
-        # Blanks hide the empty cell of a time.
-        return list(map(_bare, absent + cells if separator == " " else cells + absent))
+
+def _units(
+    lines: Sequence[str], layout: TableLayout, unit_of: UnitOf = lambda name: None
+) -> tuple[list[str], int]:
+    """Return the units in a line beside the headings, and the index of the last of both lines.
+
+    The list is longer than the headings if the units cannot be assigned to them.
+    """
+    heading, separator, width = layout.heading, layout.separator, len(layout.headings)
 
     def known(k: int) -> int:
-        units = units_in(k)
-        return 0 if any(units[width:]) else sum(is_unit(u) for u in units if u not in ("1", "MM"))
+        return sum(is_unit(u) for u in unit_cells(lines[k], separator) if u not in ("1", "MM"))
 
     def is_text(k: int) -> bool:
         """Return whether a line is no row. Units may look like numbers, as "0-360" does."""
-        numbers = [bool(_BEGINS_AS_NUMBER.match(cell)) for cell in units_in(k) if cell]
-        return not any(numbers[:1]) and sum(numbers) <= known(k)
+        cells = list(filter(None, unit_cells(lines[k], separator)))
+        numbers = [bool(_BEGINS_AS_NUMBER.match(cell)) for cell in cells]
+        has_values = any(is_value(cell) and cell != "1" for cell in cells)
+        return not (has_values or any(numbers[:1])) and sum(numbers) <= known(k)
+
+    def is_line_of_units(k: int) -> bool:
+        cells = unit_cells(lines[k], separator)
+        is_sentence = cells[1:2] == ["in"] and not is_unit(cells[0])  # such as "Time in ms"
+        return not (is_sentence or any(cells[width:]))
+
+    def units_in(k: int) -> list[str]:
+        cells = unit_cells(lines[k], separator)
+        if separator == " " and len(cells) < width:
+            wanted = [unit_of(split_unit(name, unit_of)[0]) for name in layout.headings]
+            return _aligned(lines[k], lines[heading], wanted) or [""] * width + cells
+        return cells if any(cells[width:]) else (cells + [""] * width)[:width]
 
     below = takewhile(is_text, range(heading + 1, min(heading + _PREAMBLE, len(lines))))
-    ranks = {k: known(k) or bool(_ONLY_BRACKETS.fullmatch(lines[k])) for k in below}
+    ranks = {
+        k: (is_line_of_units(k) and known(k)) or bool(_ONLY_BRACKETS.fullmatch(lines[k]))
+        for k in below
+    }
     if any(ranks.values()):
         best = max(ranks, key=ranks.__getitem__)
-        return units_in(best)[:width], best
+        return units_in(best), best
     above = heading - 1
-    if (
-        heading
-        and is_text(above)
-        and 2 * known(above) >= sum(bool(u.strip("-")) for u in units_in(above)) > 0
-    ):
-        first, *others = units_in(above)[:width]
-        return [first if is_unit(first) else "", *others], heading  # the first may be a label
+    if heading and is_text(above) and is_line_of_units(above):
+        filled = sum(bool(unit.strip("-")) for unit in unit_cells(lines[above], separator))
+        if 2 * known(above) >= filled > 0:
+            first, *others = units_in(above)
+            return [first if is_unit(first) else "", *others], heading  # the first may be a label
     return [""] * width, heading
+
+
+def _aligned(line: str, headings: str, wanted: Sequence[str | None]) -> list[str] | None:
+    """Return a unit for each column from a line in which blanks hide empty cells, if that is clear.
+
+    `wanted` has the usual unit of each column, or None for an unknown one.
+    """
+    units = unit_cells(line, " ")
+
+    def fits(unit: str, column: int) -> bool:
+        usual = wanted[column]
+        if usual is None or not is_unit(unit):
+            return not (usual and unit == "-")
+        return bool(usual and unit_factor(unit, usual))
+
+    def packed(order: int) -> list[int]:
+        """Return the columns that the units get if each takes the first one that it fits."""
+        free = iter(range(len(wanted))[::order])
+        return [next((k for k in free if fits(unit, k)), -1) for unit in units[::order]][::order]
+
+    # The dimensions of the units may leave only one choice. Otherwise, their positions decide.
+    places = packed(1)
+    if -1 in places or places != packed(-1):
+        spans = [match.span() for match in _HEADING_CELL.finditer(_without_sign(headings))]
+        places = [
+            next((k for k, (a, b) in enumerate(spans) if a < unit.end() and unit.start() < b), -1)
+            for unit in _UNIT_CELL.finditer(_without_sign(line))
+        ]
+    by_column = dict(zip(places, units, strict=False))
+    if -1 in places or len(by_column) < len(units):
+        return None
+    return [by_column.get(k, "") for k in range(len(wanted))]
+
+
+def _without_sign(line: str) -> str:
+    """Return a line with blanks in place of the sign of a comment."""
+    return re.sub(_COMMENT_SIGN, lambda sign: " " * len(sign[0]), line)
 
 
 def _bare(cell: str) -> str:
@@ -186,7 +256,7 @@ def by_numbers(lines: Sequence[str], separators: Sequence[str]) -> TableLayout |
     units, last = [""] * grid.width, first_row - 1
     if headings:
         texts = ["\t".join(grid.headings(line)) for line in lines[:first_row]]
-        units, last = _units(texts, heading, "\t", grid.width)
+        units, last = _units(texts, TableLayout("\t", heading, headings, [], 0, []))
 
     # A line above the first row that is neither heading nor remark is a damaged row.
     between = range(last + 1, first_row)
@@ -239,7 +309,8 @@ def _first_row(lines: Sequence[str], grid: _Grid) -> int:
     # headings above it, look only between the first two rows.
     for above, row in pairwise(rows[:2] if has_headings else rows):
         for cells in filter(None, map(grid.headings, lines[above:row])):
-            if all(cells[k].lower() not in MISSING for k in grid.numeric):
+            is_repeated = cells in map(grid.headings, lines[: rows[0]])
+            if not is_repeated and all(cells[k].lower() not in MISSING for k in grid.numeric):
                 return row
     return rows[0]
 
@@ -251,8 +322,8 @@ def _names(lines: Sequence[str], grid: _Grid) -> tuple[int, list[str]]:
         cells = grid.headings(lines[k])
         used = [_bare(cells[column]) for column in grid.numeric] if cells else [""]
         # A line holds units if its first cell, or most of its cells, are known units.
-        are_most_units = 2 * sum(map(is_unit, used)) > len(used) and used[0].lower() != "time"
-        if not has_units and (is_unit(used[0]) or are_most_units):
+        are_units = is_unit(used[0]) or 2 * sum(map(is_unit, used)) > len(used)
+        if are_units and not has_units and used[0].lower() not in ("t", "time"):
             has_units = True
         elif 2 * sum(map(bool, used)) > len(used):
             return k, cells

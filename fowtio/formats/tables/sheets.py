@@ -5,24 +5,28 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 from typing import Any
+from xml.etree import ElementTree
 from zipfile import ZipFile
 
 from fowtio.formats.bounded import open_workbook, sheet_rows
 from fowtio.formats.format import read_head
 from fowtio.formats.tables.cells import UNSTORED, is_value
 from fowtio.formats.text import read_lines
+from fowtio.formats.units import is_unit
 from fowtio.lazy import openpyxl
 
 _OPEN_QUOTE = re.compile(r'(?:^|[\t;,|]) *"(?:[^"]|"")*+$')
 _BREAK = re.compile(r"[\t\r\n]+")
 _MAX_BREAKS = 100  # within a cell
 _ROW_BYTES = 5000  # of XML, enough for a hundred columns
-# In read-only mode, openpyxl shows neither merged cells nor formulas beside the values (ECMA-376).
+# In read-only mode, openpyxl does not show merged cells (ECMA-376).
 _MERGED = re.compile(rb'mergeCell ref="([A-Z]+\d+:[A-Z]+\d+)"')
-_FORMULA = re.compile(rb'<c r="([A-Z]+\d+)"([^<>]*)>\s*<f[^<>]*(?:/>|>[^<]*</f>)\s*(?:<v>([^<]*))?')
+_DIGITS_AND_SUFFIX = re.compile(r"[0#?](,*)([^0#?]*)$")  # of a number format
+_ZERO = re.compile(r"0([ %].*)?")
+_EMPTY_TEXT = '""'  # the stored value of a formula
+_SPACING = re.compile(r'[_*].|["\\]')  # in a number format
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,15 +70,14 @@ def text_sheet(path: Path, lines: Sequence[str] | None = None) -> Sheet:
 def workbook_sheets(path: Path, name: str = "", max_rows: int | None = None) -> list[Sheet]:
     """Return the sheets of a workbook that have any values, or only that of a `name`."""
     with open_workbook(path) as book, ZipFile(path) as archive:
-        # XlsxWriter stores 0 for every formula, and asks the spreadsheet to calculate them.
-        is_uncalculated = b'fullCalcOnLoad="1"' in archive.read("xl/workbook.xml")
         sheets = []
         for sheet in (sheet for sheet in book.worksheets if name in ("", sheet.title)):
             length = sheet.max_row or 0
             with archive.open(sheet._worksheet_path) as file:
                 xml = file.read(max_rows * _ROW_BYTES if max_rows else -1)
-            text_of = partial(_text, _unstored(xml, is_uncalculated=is_uncalculated))
-            rows = sheet_rows(path, sheet, text_of, max_rows)
+            rows = sheet_rows(path, sheet, _text, max_rows)
+            if b"f>" in xml:  # without any formula, a second reading would only double the time
+                rows = _with_unstored_formulas(path, sheet.title, rows, archive, max_rows)
             merged = tuple(_fill_merged(rows, xml))
             sheets.append(
                 Sheet(
@@ -89,28 +92,42 @@ def workbook_sheets(path: Path, name: str = "", max_rows: int | None = None) -> 
     return [sheet for sheet in sheets if sheet.lines]
 
 
-def _text(unstored: set[str], cell: Any) -> str:
-    """Return a cell as CSV would have it. Excel stores 14 % as 0.14 with a per cent format."""
+def _text(cell: Any) -> str:
+    """Return a cell as CSV would have it, with the unit that its number format shows."""
     value = cell.value
-    if not value and getattr(cell, "coordinate", "") in unstored:
-        return UNSTORED
     if isinstance(value, str):
         text = _BREAK.sub(" ", value)
         return '"' + text.replace('"', '""') + '"' if '"' in text or text[:1] == "#" else text
-    if isinstance(value, (int, float)) and cell.has_style and "%" in (form := cell.number_format):
-        return f"{100 * value:.15g}%" if "%" in re.sub(r'".*?"|\\.', "", form) else str(value)
-    return "" if value is None else str(value)
+    if value is None:
+        return _EMPTY_TEXT if cell.data_type == "str" else ""
+    form = cell.number_format.partition(";")[0] if cell.has_style else ""
+    if not isinstance(value, (int, float)) or form in ("", "General"):
+        return str(value)
+    if "%" in re.sub(r'".*?"|\\.', "", form):  # Excel stores 14 % as 0.14
+        return f"{100 * value:.15g}%"
+    # Each comma behind the digits divides the shown number by a thousand.
+    commas, suffix = (_DIGITS_AND_SUFFIX.findall(form.replace("General", "0")) or [("", "")])[0]
+    unit = _SPACING.sub("", suffix).strip(" ()[]")
+    return f"{value / 1000 ** len(commas):.15g} {unit}" if is_unit(unit) else str(value)
 
 
-def _unstored(xml: bytes, *, is_uncalculated: bool) -> set[str]:
-    """Return the places of the formulas that no spreadsheet has calculated."""
-    formulas = _FORMULA.findall(xml) if b"<f" in xml else []
-    has_only_zeros = is_uncalculated and all(value == b"0" for _, _, value in formulas)
-    return {
-        place.decode()
-        for place, attributes, value in formulas
-        if has_only_zeros or not (value or b't="str"' in attributes)  # a text may be empty
-    }
+def _with_unstored_formulas(
+    path: Path, name: str, rows: list[list[str]], archive: ZipFile, max_rows: int | None
+) -> list[list[str]]:
+    """Return the rows of a sheet with a mark in each formula that no spreadsheet has calculated."""
+    with open_workbook(path, formulas=True) as book:
+        marks = sheet_rows(
+            path, book[name], lambda c: UNSTORED if c.data_type == "f" else _text(c), max_rows
+        )
+    places = [(i, k) for i, row in enumerate(marks) for k, c in enumerate(row) if c == UNSTORED]
+    stored = {(i, k): "".join(rows[i][k : k + 1]) if i < len(rows) else "" for i, k in places}
+    # XlsxWriter stores 0 for every formula, and asks the spreadsheet to calculate them.
+    settings = ElementTree.fromstring(archive.read("xl/workbook.xml")).findall("{*}calcPr")
+    is_uncalculated = any(item.get("fullCalcOnLoad") in ("1", "true") for item in settings)
+    if not (is_uncalculated and all(_ZERO.fullmatch(text) for text in stored.values())):
+        for (i, k), text in stored.items():
+            marks[i][k] = text or UNSTORED
+    return marks
 
 
 def _fill_merged(rows: list[list[str]], xml: bytes) -> Iterator[str]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from textwrap import shorten
 
@@ -17,22 +18,27 @@ from fowtio.formats.format import head_lines
 from fowtio.formats.tables.cells import SPACES, UNSTORED, ambiguous_number, is_value, split
 from fowtio.formats.tables.layout import (
     COMMENT,
-    REMARK,
     SAMPLE,
     SEPARATORS,
     TableLayout,
     by_headings,
     by_numbers,
+    heading_cells,
+    unit_cells,
 )
+from fowtio.formats.tables.rows import TWO_NUMBERS, data_lines
 from fowtio.formats.tables.sheets import Sheet, is_workbook, text_sheet, workbook_sheets
-from fowtio.formats.units import UnitOf, is_unit, split_unit, unit_factor
+from fowtio.formats.tables.stated_units import Mention, UnitConflict, mentions, stated_unit
+from fowtio.formats.units import UnitOf, is_unit, number_and_unit, split_unit, unit_factor
 from fowtio_model.reuse import cached_property
 
-_DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+|[^\S\n]?%)?$)", re.MULTILINE)
+_DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+|[^\S\n]?[^\d\s.,].*)?$)", re.MULTILINE)
 _THOUSANDS = re.compile(rf"(?<=\d)[{SPACES}](?=\d{{3}}\b)")
 _THREE_DECIMALS = re.compile(r"(?:[-+]?\d+[.,]\d{3}(?:\n|\Z)){50,}+")
-_TWO_NUMBERS = re.compile(r"\d[\s,;|]+[-+.]?\d")
-_NO_NAME = re.compile(r"\d[\d\W]*")
+_AFTER_NUMBER = re.compile(r"\d\s?[^-+\d\s.,eEdD]|\d\s?de")
+_MOST_TEXTS = 2000  # titles and comments in which units are sought
+MeaningOf = Callable[[str], object]
+"""Returns one value for all names of the same quantity."""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -81,8 +87,11 @@ class CellTable:
                 is_long = any(row[width - 1 if is_shifted else width :])
                 if is_long or (len(row) < width and (whole_rows or self.layout.separator == " ")):
                     hint = "Write decimal points, and put a text with commas in quotation marks"
-                    found = self.sheet.lines[line - 1]
-                    raise self.error(line, f"{width} columns", found, hint if is_long else "")
+                    if self.layout.separator == " ":
+                        hint = "Write - for none, and put a text with blanks in quotation marks"
+                    elif not is_long:
+                        hint = ""
+                    raise self.error(line, f"{width} columns", self.sheet.lines[line - 1], hint)
                 row = (row + [""] * width)[:width]
             cells += row
         return [cells[k::width] for k in range(width)]
@@ -113,6 +122,26 @@ class CellTable:
             (_DECIMAL_COMMA.sub(".", text) if "," in text else text).split("\n")[: len(column)]
             for text, column in zip(texts, columns, strict=True)
         ]
+
+    def in_one_unit(self, k: int, cells: Sequence[str]) -> tuple[Sequence[str], str]:
+        """Return the cells of column `k` of a record without units, and the unit of them all.
+
+        Raises
+        ------
+        FormatError
+            Some cells have a unit, and the heading or another number has a different one.
+        """
+        unit = self.units[k]
+        if not _AFTER_NUMBER.search("\n".join(cells)):
+            return cells, unit
+        pairs = list(map(number_and_unit, cells))
+        stated = unit.strip("-")
+        unit = stated or next((own for _, own in pairs if own), unit)
+        for line, cell, (digits, own) in zip(self.lines, cells, pairs, strict=True):
+            is_same = unit_factor(own, unit) == 1 or (own == "°" and unit.startswith("deg"))
+            if (own or not stated) and own != unit and not is_same and is_value(digits):
+                raise self.error(line, f"one unit for {self.names[k]}", f"{unit} and {cell}")
+        return [digits for digits, _ in pairs], unit
 
     def _ambiguous(self, texts: Sequence[str]) -> str | None:
         """Return a number that may have a separator of thousands, given the lines of columns."""
@@ -225,6 +254,7 @@ def _is_struck_out(cells: list[str], width: int) -> bool:
 def read_table(
     path: Path,
     unit_of: UnitOf | None = None,
+    meaning_of: MeaningOf = str.lower,
     *,
     sheet: str = "",
     head: bytes | None = None,
@@ -237,10 +267,12 @@ def read_table(
     unit_of : callable, optional
         Knows the names of the columns. The table is then on the first visible sheet that has any.
         Otherwise the table consists of numbers under any headings, and is on the longest sheet.
+    meaning_of : callable
+        Tells which column a title or a comment speaks of.
     sheet : str
         Name of the sheet, in place of that choice.
     head : bytes, optional
-        The first bytes of the file, if the first rows are enough.
+        The first bytes of the file, if the first rows are enough and their units do not matter.
     is_wanted : callable
         Tells the tables of a workbook from notes that mention a name of a column.
 
@@ -252,7 +284,8 @@ def read_table(
     if not is_workbook(path):
         # The last line of the head may be cut short.
         lines = None if head is None else head_lines(head)[:-1]
-        return _required(path, table_of(text_sheet(path, lines), unit_of))
+        found = _required(path, table_of(text_sheet(path, lines), unit_of))
+        return found if head else completed(found, unit_of, meaning_of)
 
     sheets = workbook_sheets(path, max_rows=SAMPLE)
     if sheet and sheet not in (names := [each.name for each in sheets]):
@@ -271,6 +304,7 @@ def read_table(
     table = next(iter(tables), None)
     if name and head is None:
         table = table_of(workbook_sheets(path, name)[0], unit_of)
+        table = completed(_required(path, table), unit_of, meaning_of)
     unused = [] if sheet else [s for s in sheets if all(s is not t.sheet for t in tables)]
     return replace(_required(path, table), other_sheets=(*tables[1:],), unused_sheets=(*unused,))
 
@@ -286,8 +320,13 @@ def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> CellTable | None:
     separators = ("\t",) if sheet.name else SEPARATORS
     layout = unit_of and by_headings(sheet.lines, unit_of, separators)
     layout = layout or by_numbers(sheet.lines, separators)
-    if layout is None:
-        return None
+    return layout and table_in(sheet, layout, data_lines(sheet.lines, layout), unit_of)
+
+
+def table_in(
+    sheet: Sheet, layout: TableLayout, lines: list[int], unit_of: UnitOf | None = None
+) -> CellTable:
+    """Return the table that has a `layout` and rows in some `lines`, with its headings' units."""
     headings = tuple(" ".join(from_cell(heading).split()) for heading in layout.headings)
     pairs = [split_unit(h, unit_of) if unit_of else split_unit(h) for h in headings]
     table = CellTable(
@@ -296,15 +335,15 @@ def table_of(sheet: Sheet, unit_of: UnitOf | None = None) -> CellTable | None:
         headings=headings,
         names=tuple(name for name, _ in pairs),
         units=tuple(unit for _, unit in pairs),
-        lines=_data_lines(sheet.lines, layout),
+        lines=lines,
     )
-    return _with_row_of_units(table)
+    return _without_repeated_headings(_with_row_of_units(table))
 
 
 def _with_row_of_units(table: CellTable) -> CellTable:
     """Return a table with the units of their own line; raise FormatError for a contradiction."""
     names, units = list(table.names), list(table.units)
-    for k, unit in enumerate(table.layout.units):
+    for k, unit in enumerate(table.layout.units[: len(names)]):
         # A heading may be merged with the cell below it.
         if unit in ("", table.headings[k]) or (units[k] and not unit.strip("-")):
             continue
@@ -314,26 +353,78 @@ def _with_row_of_units(table: CellTable) -> CellTable:
     return replace(table, names=tuple(names), units=tuple(units))
 
 
-def _data_lines(lines: Sequence[str], layout: TableLayout) -> list[int]:
-    """Return the lines of the rows, without empty ones, comments, and words in a single cell."""
-    separator, width = layout.separator, len(layout.headings)
-    doubtful = [k for k in layout.rows if not lines[k].lstrip('"')[:1].isdigit()]
-    # "#2" is a name among names, but the comment of a row among numbers or dates.
-    first_cells = [split(lines[k], separator)[:1] for k in layout.rows[:SAMPLE]]
-    has_names = layout.known and not any(_NO_NAME.fullmatch("".join(c)) for c in first_cells)
+def _without_repeated_headings(table: CellTable) -> CellTable:
+    """Return a table without the rows that repeat its headings or its units."""
+    layout, texts = table.layout, table.sheet.lines
+    head = [table.row(k + 1) for k in (layout.heading, layout.start - 1)]
+    starts = tuple({texts[k].lstrip()[:2] for k in (layout.heading, layout.start - 1)})
+    if not any(layout.headings):
+        return table
+    repeats = {
+        k for k in table.lines if texts[k - 1].lstrip().startswith(starts) and table.row(k) in head
+    }
+    return replace(table, lines=[k for k in table.lines if k not in repeats]) if repeats else table
 
-    def is_row(line: str) -> bool:
-        if line.startswith(COMMENT):
-            is_name = (
-                has_names
-                and re.match(r"#\d+[a-z]?(?![\w.])|[%!]", line)
-                and _TWO_NUMBERS.search(line)
-            )
-            return bool(is_name) and len(split(line, separator)) >= width
-        if _TWO_NUMBERS.search(line):
-            return True
-        filled = list(filter(None, split(line, separator)))
-        return len(filled) > 1 or any(width == 1 or not REMARK.match(cell) for cell in filled)
 
-    remarks = {k for k in doubtful if not is_row(lines[k])}
-    return [k + 1 for k in layout.rows if k not in remarks]
+def completed(
+    table: CellTable,
+    unit_of: UnitOf | None = None,
+    meaning_of: MeaningOf = str.lower,
+    texts: Sequence[Mention] | None = None,
+) -> CellTable:
+    """Return a table with the units that its titles and comments state, or else the `texts`.
+
+    Raises
+    ------
+    FormatError
+        The unit of a column is doubtful, or the headings or units change within the table.
+    """
+    layout, lines = table.layout, table.sheet.lines
+    if len(layout.units) > len(table.names):
+        hint = "Write (-) for a column without a unit"
+        raise table.error(
+            layout.start, "one unit under each heading", lines[layout.start - 1], hint
+        )
+    remarks = _other_headings_refused(table)
+    if texts is None:
+        # The lines of headings and units are no text, but those between them are.
+        head = (layout.heading, layout.start - 1 if any(layout.units) else layout.heading)
+        above = [k + 1 for k in range(layout.start) if k not in head or not any(layout.headings)]
+        texts = [m for k in (*above, *remarks)[:_MOST_TEXTS] for m in mentions(k, lines[k - 1])]
+        texts += mentions(1, table.sheet.name)
+
+    def means(name: str, phrase: str) -> bool:
+        return meaning_of(phrase) == meaning_of(name)
+
+    units = list(table.units)
+    for k, name in enumerate(table.names if texts else ()):
+        own, usual = units[k].strip("-"), unit_of(name) if unit_of else None
+        try:
+            stated = stated_unit(name, own, usual, texts, partial(means, name))
+        except UnitConflict as conflict:
+            hint = f"{conflict}. Write its unit in its heading, and no other in a title or comment"
+            line = conflict.mention.line
+            raise table.error(line, f"one unit for {name}", conflict.mention.unit, hint) from None
+        units[k] = stated or units[k]
+    return replace(table, units=tuple(units))
+
+
+def _other_headings_refused(table: CellTable) -> list[int]:
+    """Return the lines of comments within a table; raise FormatError at new headings or units."""
+    layout, lines = table.layout, table.sheet.lines
+    head = [table.row(layout.heading + 1), table.row(layout.start)]
+    names = {name.lower() for name in table.names if name}
+    has_numbers = any(sum(map(is_value, table.row(k))) > 1 for k in table.lines[:1])
+    without_numbers = [k for k in table.lines if not TWO_NUMBERS.search(lines[k - 1])]
+    others = [k for k in (*table.left_out, *without_numbers) if table.row(k) not in head]
+    for line in others[:_MOST_TEXTS] if has_numbers else ():
+        text = lines[line - 1]
+        headings, units = heading_cells(text, layout.separator), unit_cells(text, layout.separator)
+        if text.startswith(COMMENT) and len(table.names) not in (len(headings), len(units)):
+            continue
+        are_headings = len(names & {split_unit(cell)[0].lower() for cell in headings}) > 1
+        are_units = 2 * sum(map(is_unit, units)) >= len(list(filter(None, units))) > 1
+        if (are_headings or are_units) and not any(map(is_value, table.row(line))):
+            expected = f"the headings and units of line {layout.heading + 1} throughout"
+            raise table.error(line, expected, text, "Give all rows the same columns and units")
+    return sorted(set(others) - set(without_numbers))

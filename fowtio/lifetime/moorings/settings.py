@@ -11,8 +11,8 @@ from fowtio.errors import ModelError
 from fowtio.formats.tables.table import CellTable, read_table
 from fowtio.progress import log
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
+from fowtio.study.schemas.columns import NamedColumns, spreadsheet_columns
 from fowtio.study.schemas.schema import Schema, TableSchema, entries
-from fowtio.study.schemas.table_file import NamedColumns, named_columns
 from fowtio.study.study_file import ANCHORS, DIRECTIONS, MAX_CURRENT, DesignLimits
 
 BROKEN_LINES = ("none", "governing", "all")
@@ -104,11 +104,8 @@ class MooringSettings(DesignLimits):
         return GIVEN if self.is_stated(name) else SOURCES.get(name, ASSUMPTION)
 
 
-_STRENGTH_COLUMNS = {column.name.lower(): column for column in entries(LineSpecification)}
-STRENGTH_FILE = Schema(
-    what="table of line strengths",
-    sections={"": (TableSchema("lines", "rows", "lines", entries(LineSpecification), minimum=1),)},
-)
+_STRENGTHS = TableSchema("lines", "rows", "of line strengths", entries(LineSpecification))
+STRENGTH_FILE = Schema(what="table of line strengths", sections={"": (_STRENGTHS,)})
 
 
 def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
@@ -132,13 +129,12 @@ def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
 
 def strength_table(path: Path) -> CellTable:
     """Return the table of a file in which headings of line strengths are sought."""
-    units = {name: column.kind.unit for name, column in _STRENGTH_COLUMNS.items()}
-    return read_table(path, lambda name: units.get(name.lower()))
+    return read_table(path, _STRENGTHS.unit_of)
 
 
 def strength_columns(path: Path) -> NamedColumns:
     """Return the cells of a table of line strengths."""
-    table, known = strength_table(path), _STRENGTH_COLUMNS
+    table = strength_table(path)
     if not table.lines:
         raise table.error(None, "headings, and lines with their strength below them", "no rows")
-    return named_columns(table, lambda name: known.get(name.lower()), list(known.values()))
+    return spreadsheet_columns(table, _STRENGTHS.column, _STRENGTHS)

@@ -91,23 +91,6 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
         )
 
 
-@check(
-    "case",
-    "duplicate_name",
-    "If these are separate load cases, rename the rows. For a simultaneous sea, write a plus sign"
-    " before the name.",
-)
-def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Report rows of the table that were merged because they have the same name."""
-    if case.repeated_lines:
-        lines = ", ".join(map(str, (case.line, *case.repeated_lines)))
-        yield Finding(
-            "merged_rows",
-            f"Load case {case.name!r} has the sum of several wave spectra, because the rows in"
-            f" lines {lines} have the same name.",
-        )
-
-
 @check("cases", "duplicate_name", "Give each load case its own name.")
 def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
     """Report load cases whose names are equal, apart from the case of their letters.

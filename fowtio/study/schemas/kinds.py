@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -11,7 +12,7 @@ import numpy as np
 
 from fowtio.formats import text as texts
 from fowtio.formats.by_products import without_summaries
-from fowtio.formats.units import from_si
+from fowtio.formats.units import conversion, from_si, number_and_unit
 from fowtio_model.names import nearest
 
 # Values in other units, such as Hz or years, are kept as they are written.
@@ -108,6 +109,27 @@ def number(
     )
 
 
+def in_unit(written: str, stated: str, wanted: str) -> str:
+    """Return a text of numbers in the `wanted` unit, from their own unit or the `stated` one.
+
+    A text without numbers, or without a unit, stays as it is.
+
+    Raises
+    ------
+    ValueError
+        The unit is unknown or of another dimension.
+    """
+    digits, own = number_and_unit(written)
+    parts = re.split(r"([\s,;]+)", digits)  # with the separators
+    if not (unit := own or stated) or not all(map(texts.is_number, filter(None, parts[::2]))):
+        return written
+    if (factor := conversion(unit, wanted)) is None:
+        raise ValueError(f"in [{unit}], expected {f'[{wanted}]' if wanted else 'no unit'}")
+    if factor != 1:
+        parts[::2] = (part and f"{texts.number(part) * factor:.15g}" for part in parts[::2])
+    return "".join(parts)
+
+
 def choice(words: Iterable[str], aliases: Mapping[str, str] | None = None) -> Kind:
     """Return the type of an input that is one of several words, in upper or lower case.
 
@@ -182,7 +204,7 @@ def numbers(unit: str = "") -> Kind:
     one = number(unit)
 
     def read(written: object, folder: Path) -> tuple[float, ...]:
-        parts = written if isinstance(written, list) else str(written).replace(",", " ").split()
+        parts = written if isinstance(written, list) else re.findall(r"[^\s,;]+", str(written))
         return tuple(one.read(part, folder) for part in parts)
 
     return Kind(

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-ENTRY, COLUMN = "name of an entry", "name of a column"
+ENTRY, COLUMN, UNIT = "name of an entry", "name of a column", "unit of a column"
 
 
 class Migration(NamedTuple):
@@ -16,7 +16,7 @@ class Migration(NamedTuple):
     Attributes
     ----------
     place : str
-        `ENTRY`, `COLUMN`, or the name of the entry or column whose value it is.
+        `ENTRY`, `COLUMN`, `UNIT`, or the name of the entry or column whose value it is.
     present : str
         Empty for an entry that has no effect any more.
     """
@@ -29,6 +29,7 @@ class Migration(NamedTuple):
 MIGRATIONS = (
     Migration(ENTRY, "DirectLin", ""),
     Migration(COLUMN, "State", "Case"),
+    Migration(UNIT, "- or %", "%"),
     Migration("Method", "cobyla", "slopes"),
 )
 _PRESENT = {(item.place, item.former.lower()): item.present for item in MIGRATIONS}

@@ -9,18 +9,13 @@ from typing import Any
 
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import ROW_TOKEN, is_rule
+from fowtio.formats.tables.layout import heading_cells
 from fowtio.formats.text import is_number, read_lines
+from fowtio.formats.units import split_unit
 from fowtio.formats.version import versioned_title, with_version
 from fowtio.study.schemas.kinds import FILE_SEPARATOR
-from fowtio.study.schemas.schema import (
-    Contents,
-    Schema,
-    TableSchema,
-    Value,
-    scan,
-    split_table,
-    without_comment,
-)
+from fowtio.study.schemas.scanning import head_text, scan, without_comment
+from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value
 
 # Other texts would be split, or taken for a comment, a rule, a line of units or the end.
 _PLAIN = re.compile(r"""(?![#%(\[]|[-=*]{3}|(?i:END))[^\s,!"']+""")
@@ -86,33 +81,36 @@ class EditedFile:
                 self._set(line, index, f'"{FILE_SEPARATOR.join(paths)}"')
 
         # Paths may stand in single values, and in any cell of a table.
-        for name, (line, written) in self._given.items():
-            item = schema.items()[name]
-            if isinstance(item, Value):
-                rebase_paths(item, line, index=0, text=written)
+        for given in self._given.values():
+            if isinstance(item := given.item, Value):
+                rebase_paths(item, given.line, index=0, text=given.written or "")
                 if item.kind.local and old_folder != Path():
                     self.remove(item)
                 continue
-            header, _, rows = self._table(name)
-            for column in (c for c in item.columns if c.name.lower() in header):
-                index = header.index(column.name.lower())
-                for row_line, cells in rows:
-                    rebase_paths(column, row_line, index, cells[index])
+            for index, heading in enumerate(given.headings):
+                if column := item.column(split_unit(heading)[0]):
+                    for line, cells in given.rows.items():
+                        rebase_paths(column, line, index, cells[index])
 
     def set_column(self, table: str, column: str, cells: Mapping[int, str]) -> None:
         """Set the cells of all rows, by line number; a missing column is added."""
-        column_names, heading_lines, _ = self._table(table.lower())
-        if column.lower() in column_names:
+        if (given := self._given.get(table.lower())) is None:
+            return
+        names = [split_unit(heading)[0].lower() for heading in given.headings]
+        if column.lower() in names:
             for line, text in cells.items():
-                self._set(line, column_names.index(column.lower()), text)
+                self._set(line, names.index(column.lower()), text)
             return
 
         # Append a column: its name, its unit if there is a line of units, and its cells.
-        headings = zip(heading_lines, (column, "(-)"), strict=False)
-        for line, text in (*headings, *cells.items()):
+        for line in given.head:
             old = self._lines[line - 1]
-            old_cells = list(ROW_TOKEN.finditer(without_comment(old)))[: len(column_names)]
-            end = old_cells[-1].end()
+            end = len(without_comment(old).rstrip())
+            text = column if heading_cells(head_text(old), " ") == given.headings else "(-)"
+            self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
+        for line, text in cells.items():
+            old = self._lines[line - 1]
+            end = list(ROW_TOKEN.finditer(without_comment(old)))[len(names) - 1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
     def remove(self, item: TableSchema | Value) -> None:
@@ -120,7 +118,7 @@ class EditedFile:
         if isinstance(item, TableSchema):
             self._removed.update(self._span(item))
         elif item.name.lower() in self._given:
-            self._removed.add(self._given[item.name.lower()][0])
+            self._removed.add(self._given[item.name.lower()].line)
 
     def set_values(self, values: Mapping[str, Any]) -> None:
         """Put values and tables below the title, in place of the file's; see `text_by_schema`."""
@@ -156,21 +154,12 @@ class EditedFile:
         """Line numbers of a table with its title and comments; empty if the file lacks it."""
         if table.name.lower() not in self._given:
             return range(0)
-        # `_given` holds the first line number of each table, its stated length and its numbered
-        # lines.
-        first, (_, lines) = self._given[table.name.lower()]
-        last = lines[-1][0] if lines else first
+        given = self._given[table.name.lower()]
+        first = given.line
         # Include the rules above. Line numbers count from 1, and lines 1 and 2 head the file.
         while first > 3 and is_rule(self._lines[first - 2]):
             first -= 1
-        return range(first, last + 1)
-
-    def _table(self, name: str) -> tuple[list[str], list[int], Sequence[tuple[int, list[str]]]]:
-        """Column names, the lines of names and units, and line and cells of each row."""
-        _, (_, lines) = self._given.get(name, (0, (None, [])))
-        heading, rows = split_table(lines)
-        header = [cell.lower() for _, cells in heading[:1] for cell in cells]
-        return header, [line for line, _ in heading], rows
+        return range(first, given.last_line + 1)
 
     def _set(self, line: int, index: int, text: str) -> None:
         old = self._lines[line - 1]

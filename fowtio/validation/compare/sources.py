@@ -166,7 +166,10 @@ def read_source(
     if file.is_file() and is_frequency_table(file, recording.sheet):
         table = read_frequency_table(file, recording, units)
         kind = "spectra of RAFT" if table.description == "RAFT" else "spectra"
-        return ComparedSource(label=label, path=path, kind=kind, sides=(_of_spectra(table, label),))
+        sides = (_of_spectra(table, label),)
+        return ComparedSource(
+            label=label, path=path, kind=kind, sides=sides, findings=table.findings
+        )
     # A file that a study names as a reference is a time series; others are recognised here.
     if reference is None and (file_format := recognise(file)) not in SERIES_FORMATS:
         if file_format is RESULTS:

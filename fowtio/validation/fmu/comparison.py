@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import FormatError, ModelError, require_type
 from fowtio.export.fmu.simulation.simulate import Simulation, run_fmu
-from fowtio.formats.series.channels import NOTE, WAVE, ChannelFinding
+from fowtio.formats.series.channels import NOTE, WAVE, WIND, ChannelFinding
 from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.series.record import PLATFORM, RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
@@ -156,6 +156,7 @@ def simulate_fmu(
     reference = None if elevation is None else read_timeseries(elevation)
     if motion is not None:
         reference = motion.series
+    defects = motion.alerts if motion else ()
     simulation = run_fmu(
         path,
         duration=duration,
@@ -179,7 +180,8 @@ def simulate_fmu(
     elif discard >= end:
         raise ModelError(f"the simulation ends at {end:g} s; simulate longer, or discard less")
     compared = compare_simulation(simulation, discard)
-    return replace(compared, alerts=(*_range_alerts(simulation), *compared.alerts))
+    alerts = dict.fromkeys((*_range_alerts(simulation), *defects, *compared.alerts))
+    return replace(compared, alerts=tuple(alerts))
 
 
 def _range_alerts(simulation: Simulation) -> Iterator[Alert]:
@@ -223,7 +225,9 @@ def _simulated_part(simulation: Simulation, reference: TimeSeries, discard: floa
     units.pop("Azimuth", None)  # beside its sawtooth, small rotations would count as at rest
     start = reference.time[0]
     end = min(start + simulation.time[-1], reference.time[-1])
-    record = read_record(reference, RecordSetup(window=(start, end)), units | {WAVE: "m"})
+    # The driving channels are read too, so that their defects are reported.
+    driving = {WAVE: "m", WIND: "m/s"} if "Wind.Speed" in simulation.driven_by else {WAVE: "m"}
+    record = read_record(reference, RecordSetup(window=(start, end)), units | driving)
     return records_of([record], units, discard)
 
 

@@ -15,8 +15,9 @@ _SMOOTHING = 33  # harmonics; their mean power scatters by a quarter
 _NOISE_MARGIN = 2.0  # on the noise level, so that hardly any band of pure noise exceeds it
 _COARSE = 0.5  # s; with a longer step, even the highest harmonics may be the motion itself
 _CONTINUATION = 100.0  # s before and after a record, in which its motion fades
-_FITTED = 60.0  # s at each end of a record, which give its prediction; they hold several waves
+_FITTED = 4.0  # memories at the end of a record, which give its prediction; they hold several waves
 _MEMORY = 15.0  # s of the prediction; it separates the modes of the tower from the waves
+_SHORTEST_MEMORY = 3.0  # s
 _LEAST_NOISE = 1e-10  # of the power; without any noise, the prediction would amplify rounding
 
 
@@ -53,19 +54,47 @@ def _ramp(first: float, last: float, duration: float, time: NDArray) -> NDArray:
     return (last - first) / (2 * np.pi) * shape + [[first], [0.0], [0.0]]
 
 
+def bridged(position: NDArray, step: float, missing: NDArray) -> NDArray:
+    """Return a record (n,) with a sample every `step` [s], whose `missing` (n,) ones are predicted.
+
+    In each gap, the prediction from the past fades into that from the future. The motion then keeps
+    its frequencies, and has no kink whose second derivative would excite the tower.
+    """
+    position = position.copy()
+    gaps = np.flatnonzero(np.diff(missing, prepend=False, append=False)).reshape(-1, 2)
+    for (start, end), next_start in zip(gaps, [*gaps[1:, 0], len(position)], strict=False):
+        count = end - start
+        memory = min(_MEMORY, _SHORTEST_MEMORY + 10 * count * step)  # a short gap needs less
+        past, future = position[:start], position[end:next_start][::-1]
+        forward, backward = (
+            known[-1] + np.cumsum(_increments(known, step, count, memory)) if len(known) else None
+            for known in (past, future)
+        )
+        fade = np.sin(np.linspace(0.0, np.pi / 2, count + 2)[1:-1]) ** 2
+        if forward is None or backward is None:  # at an end of the record
+            position[start:end] = forward if backward is None else backward[::-1]
+        else:
+            position[start:end] = (1 - fade) * forward + fade * backward[::-1]
+    return position
+
+
 def _continued(position: NDArray, step: float) -> NDArray:
     """Return the positions after a record: its predicted increments, which fade to zero.
 
     A record that ends at rest stays there. Any other keeps its frequencies, so that the joint does
     not excite a lightly damped tower.
     """
-    increments = np.diff(position[-max(round(_FITTED / step), 2) :])
-    denominator = _burg(increments, order=min(round(_MEMORY / step), len(increments) // 3))
     count = max(round(_CONTINUATION / step), 2)
-    state = scipy.signal.lfiltic([1.0], denominator, increments[::-1])
-    predicted, _ = scipy.signal.lfilter([1.0], denominator, np.zeros(count), zi=state)
     fade = np.cos(np.linspace(0.0, np.pi / 2, count)) ** 2
-    return position[-1] + np.cumsum(fade * predicted)
+    return position[-1] + np.cumsum(fade * _increments(position, step, count, _MEMORY))
+
+
+def _increments(position: NDArray, step: float, count: int, memory: float) -> NDArray:
+    """Return the next increments of a record, by linear prediction with a `memory` [s]."""
+    increments = np.diff(position[-max(round(_FITTED * memory / step), 2) :])
+    denominator = _burg(increments, order=min(round(memory / step), len(increments) // 3))
+    state = scipy.signal.lfiltic([1.0], denominator, increments[::-1])
+    return scipy.signal.lfilter([1.0], denominator, np.zeros(count), zi=state)[0]
 
 
 def _burg(values: NDArray, order: int) -> NDArray:

@@ -13,7 +13,7 @@ from fowtio.errors import CaseError, ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.study.building.model import build
 from fowtio.study.parts import rotor_entry
-from fowtio.study.schemas.schema import read_by_schema
+from fowtio.study.schemas.reading import read_by_schema
 from fowtio.study.study_file import STUDY_FILE, load
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.settings import Settings

@@ -49,8 +49,9 @@ def test_a_wrong_formula_is_an_error_with_its_line(tmp_path, formula, parameters
         read_hull(spar(tmp_path, formula, parameters))
 
 
-def test_a_value_that_cannot_be_replaced_is_not_ignored(tmp_path):
+def test_a_value_of_an_inline_table_is_replaced(tmp_path):
     path = tmp_path / "spar.toml"
     path.write_text('kind = "spar"\ndiameter = 10\ndraft = "= a"\nparameters = {a = 80}\n')
-    with pytest.raises(FowtioError, match="a line of its own"):
-        read_hull(path, changes={"parameters.a": 90})
+    assert read_hull(path, changes={"parameters.a": 90}).text.endswith("parameters = {a = 90}\n")
+    with pytest.raises(FowtioError, match=r"to vary parameters\.b"):
+        read_hull(path, changes={"parameters.b": 90})

@@ -118,8 +118,8 @@ def test_units(tmp_path, heading, factor):
 
 
 def test_unknown_unit_and_given_unit(tmp_path):
-    data = frame().rename(columns={"Hs (m)": "Hs (fathoms)"})
-    with pytest.raises(FormatError, match="fathoms"):
+    data = frame().rename(columns={"Hs (m)": "Hs (cubits)"})
+    with pytest.raises(FormatError, match="cubits"):
         read(tmp_path, data)
     record = read(tmp_path, data, units={"significant_height": "ft"})
     np.testing.assert_allclose(record["significant_height"], HEIGHT * 0.3048, rtol=1e-12)

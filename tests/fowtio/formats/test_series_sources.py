@@ -82,10 +82,10 @@ def test_workbooks_and_data_frames(tmp_path):
         (PLAIN.replace("2.5", "OVER"), "line 3: expected numbers"),
         (PLAIN + "1.5,4", "line 5: expected 3 columns"),
         (PLAIN.replace("Surge x (mm)", "Time (s)"), "one time axis"),
-        (PLAIN + PLAIN, "line 5"),
+        (PLAIN + PLAIN, "time that ascends"),
         (TABLES["decimal commas"].replace(";8", ";8.000"), "thousands separators"),
         (PLAIN.replace("Time (s)", "Sample"), "a time column"),
-        (PLAIN.replace("(s)", "(days)"), "time in s"),
+        (PLAIN.replace("(s)", "(weeks)"), "time in s"),
     ],
 )
 def test_doubtful_tables_are_refused(tmp_path, text, words):

@@ -5,6 +5,7 @@ import io
 import re
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from zipfile import ZipFile
 
 import numpy as np
 import openpyxl
@@ -131,6 +132,7 @@ LAYOUTS = {
         [*row[:-1], str(row[-1]).replace("17", "1\xa07")] for row in headed(k)
     ],
     "wrapped headings": lambda k: headed(k, "{}\n[{}]"),
+    "repeated headings": lambda k: [*headed(k)[:2], *headed(k)[: bool(k.units)], *headed(k)[2:]],
     "capitals": lambda k: headed(replace(k, names=[name.upper() for name in k.names])),
     "units after a slash": lambda k: headed(k, "{} / {}"),
     "units below": lambda k: [k.names, unit_row(k), *k.rows],
@@ -138,6 +140,13 @@ LAYOUTS = {
     "units above": lambda k: [unit_row(k), k.names, *k.rows],
     "a unit with a digit": lambda k: [
         [*k.names, "Remarks"], [*unit_row(k), "kg/m3"], *([*row, "x"] for row in k.rows)
+    ],
+    "units in the cells": lambda k: [
+        k.names,
+        *([f"{c} {u}" if u else c for c, u in zip(row, k.units, strict=True)] for row in k.rows),
+    ],
+    "units in a title": lambda k: [
+        *([f"{n} in {u}"] for n, u in zip(k.names, k.units, strict=True) if u), k.names, *k.rows
     ],
     "units without brackets": lambda k: headed(k, "{} {}"),
     "units in the name": lambda k: headed(k, "{}_{}"),
@@ -346,7 +355,10 @@ def test_hours_may_count_from_1_to_24(tmp_path, options):
 
 
 @text_and_workbook
-@pytest.mark.parametrize("forms", [["%d-%b-%Y %H:%M:%S.%f"], ["%d.%m.%Y", "%H:%M:%S.%f"]])
+@pytest.mark.parametrize(
+    "forms",
+    [["%d-%b-%Y %H:%M:%S.%f"], ["%d.%m.%Y", "%H:%M:%S.%f"], ["%M:%S.%f"], ["%I:%M:%S.%f %p"]],
+)
 def test_times_of_a_series(tmp_path, forms, options):
     kind = KINDS["time series"]
     headings, *rows = headed(kind)
@@ -358,15 +370,91 @@ def test_times_of_a_series(tmp_path, forms, options):
 
 @text_and_workbook
 @pytest.mark.parametrize("kind", ["hindcast", "time series"])
-@pytest.mark.parametrize("code", [99, -999.9, -9999.9, -32768, 1e30, "NaN", "#N/A", "n/a", ""])
+@pytest.mark.parametrize("code", [999, -999.9, -9999.9, -32768, 1e30, "NaN", "#N/A", "n/a", ""])
 def test_a_missing_value_is_no_data(tmp_path, kind, code, options):
-    """99 knots are a plausible wind, but far from the other values."""
     kind = KINDS[kind]
     rows, expected = headed(kind), np.array(kind.expected)
     rows[2][1] = code
     if kind.read is hindcast:  # a series is interpolated instead
         expected[1, 1] = np.nan
     check(replace(kind, expected=expected), written(tmp_path, rows, **options))
+
+
+def test_a_code_that_can_be_true_is_kept_and_reported(tmp_path):
+    kind = KINDS["hindcast"]
+    rows = headed(kind)
+    rows[2][1] = 99
+    values, messages = hindcast(written(tmp_path, rows))
+    assert values[1, 1] == 99 * KNOT
+    assert any("99 under wind speed (knots) is used as a true value" in m for m in messages)
+
+    for level, share in ((60, 0.5), (60, 0.02), (0, 0.1), (3, 0.5)):
+        pitch = np.where(np.arange(100) < 100 * share, 99, level)
+        rows = [["Time (s)", "Pitch (deg)"], *enumerate(pitch)]
+        found = fowtio.read_timeseries(written(tmp_path, rows))
+        np.testing.assert_array_equal(found.data[:, 0], pitch)
+        assert "used as a true value" in found.notes[0]
+
+
+def test_the_unit_of_a_time_may_stand_in_a_title_or_be_msec(tmp_path):
+    for text in ("Time in ms\nTime a b", "Time (msec) a b"):
+        (tmp_path / "a.txt").write_text(f"{text}\n0 1 2\n50 3 4\n")
+        assert fowtio.read_timeseries(tmp_path / "a.txt").time[1] == 0.05
+
+
+@pytest.mark.parametrize("separator", [" ", ","])
+def test_a_hindcast_may_have_groups_of_headings_and_compass_points(tmp_path, separator):
+    """The layout is that of MET Norway's NORA10."""
+    lines = [
+        "                             TOTAL SEA      WIND SEA        SWELL",
+        "YEAR  M  D  H   W10  W100   HS   TP DIRM    HS   TP    HS   TP",
+        "2001  3  1  0   8.0  10.0  2.5  9.0  NNE   1.5  5.0   2.0 11.0",
+        "2001  3  1  3   9.0  11.0  2.5  9.0    W   1.5  5.0   2.0 11.0",
+    ]
+    if separator == ",":
+        lines = [",,,,,,Total sea,,,Wind sea,,Swell,", *(",".join(x.split()) for x in lines[1:])]
+    (tmp_path / "a.txt").write_text("\n".join(lines) + "\n")
+    first = {name: values[0] for name, values in fowtio.read(tmp_path / "a.txt").values.items()}
+    assert first == pytest.approx(
+        {"wind_speed": 10, "significant_height": 2.5, "peak_period": 9}
+        | {"wave_heading": np.radians(247.5), "wind_sea_height": 1.5, "wind_sea_period": 5}
+        | {"swell_height": 2, "swell_period": 11}
+    )
+
+
+def test_comments_do_not_decide_the_separator(tmp_path):
+    """Norkyst describes each of its many columns in a comment with semicolons."""
+    legend = [f"#salt_{k}m;sea_water_salinity;salinity;0.001" for k in range(250)]
+    rows = [f"2001-03-0{day} 00:00,0.{day}" for day in (1, 2, 3)]
+    (tmp_path / "a.csv").write_text("\n".join([*legend, "time,current_speed_0m", *rows, ""]))
+    assert fowtio.read(tmp_path / "a.csv")["current_speed"].tolist() == [0.1, 0.2, 0.3]
+
+
+@pytest.mark.parametrize("later", ["time,Tp,Hs", "#time,Tp,Hs", "UTC,ft,s"])
+def test_a_hindcast_cannot_change_its_columns(tmp_path, later):
+    rows = "2020-01-01 00:00,2,9", later, "2020-01-01 01:00,9,2"
+    (tmp_path / "a.csv").write_text("\n".join(["time,Hs,Tp", *rows]))
+    with pytest.raises(FowtioError, match="line 3: expected the headings and units of line 1"):
+        read_metocean(tmp_path / "a.csv")
+
+
+def test_a_formula_is_found_under_any_prefix_of_the_xml(tmp_path):
+    path = saved(
+        tmp_path, book_of(data=[["WindSpeed", "Hs", "Tp", "Current"], [0, 7, 12, "=0.4*3"]])
+    )
+    with ZipFile(path) as plain, ZipFile(tmp_path / "b.xlsx", "w") as prefixed:
+        for name in plain.namelist():
+            data = plain.read(name)
+            if "worksheets/sheet" in name:
+                data = re.sub(rb"<(/?)(?=[a-z])", rb"<\1x:", data).replace(b"xmlns=", b"xmlns:x=")
+            prefixed.writestr(name, data)
+    with pytest.raises(FowtioError, match=r"line 2: .*without a stored value"):
+        load_cases(tmp_path / "b.xlsx")
+
+
+def test_a_design_load_case_may_have_a_decimal_comma(tmp_path):
+    path = written(tmp_path, [["WindSpeed", "Hs", "Tp", "DLC"], [8, 2, 9, 1.6]], ";", ",")
+    assert read_cases([path], 100.0)[0].design_case == "1.6"
 
 
 def test_a_code_among_similar_values_is_data(tmp_path):
@@ -389,6 +477,22 @@ def test_a_code_among_similar_values_is_data(tmp_path):
         ],
         [["Hs / Tp U=8", "(5,7]", "(7, 9]"], ["ft", "s", "s"], [1, 0.5, 1700], [3, 599.5, 1700]],
         [["Hs in ft, Tp in s"], ["Hs / Tp U=8", 6, 8], [1, 0.5, 1700], [3, 599.5, 1700]],
+        [["Hs [ft] / Tp U=8", "<7", "<9"], ["<2", 0.5, 1700], ["<4", 599.5, 1700]],
+        [["Hs [ft] / Tp U=8", 6, 8], [1, "<1", 1700], [3, 599.5, 1700]],
+        [
+            ["Hs [ft] / Tp U=8", 6, 8],
+            [1, 0.5, 1700, 1700.5],
+            [3, 599.5, 1700, 2299.5],
+            ["", 600, 3400, 4000],
+        ],
+        [["Hs [ft] / Tp U=8", "", 6, 8], [0, 2, 0.5, 1700], [2, 4, 599.5, 1700]],
+        [
+            ["U=8"],
+            ["Hs [ft]", "Tp from", 5, 7],
+            ["", "to", 7, 9],
+            [0, 2, 0.5, 1700],
+            [2, 4, 599.5, 1700],
+        ],
         [["U=8", "", "Tp"], ["", "", 6, 8], ["Hs (ft)", 1, 0.5, 1700], ["", 3, 599.5, 1700]],
     ],
 )
@@ -411,6 +515,11 @@ def test_the_sheets_of_several_wind_speeds_are_joined(tmp_path):
         ("mild,0,3,9\n#A,0,9,13", ["mild"], True),
         ("1,0,3,9\n#2,0,9,13", ["1"], True),
         ("a,0,3,9\nb,0,2,8\nTotal,0,5,17", ["a", "b"], False),
+        (
+            "a,0,3,9\nb,0,2,8\nSubtotal,,5,\nc,0,1,7\nSum storms,,1,\nTotal,,6,",
+            ["a", "b", "c"],
+            False,
+        ),
         ("a,0,3,9\nb,0,2,8\nTotal,0,4,9", ["a", "b", "Total"], False),
         ("mild,0,3,9\n# A,0,9,13\nTotal,,,9", ["mild"], False),
         ("mild,0,3,9\n#12ms,0,9,13", ["mild"], True),
@@ -431,7 +540,13 @@ def test_names_and_comments(tmp_path, rows, names, warns):
         ("WindSpeed,Hs,Tp,Tide\n8,2,9,+2.5 m", "unknown column 'Tide'"),
         ("Name WindSpeed Hs Tp Hours\na 8 2 9 100\nb 8 2 100", "line 3: expected 5 columns"),
         ("Hs/Tp 6 8\n1 10 20\n2    15", "line 3: expected 0 in the empty cells"),
-        ("Hs/Tp,,6,8\n0,1,10,20", "line 2: expected one column of classes"),
+        ("Hs/Tp,,6,8\n8,1,10,20", "line 2: expected one column of classes"),
+        ("Hs/Tp,,6,8\n1,2,10,20\n1,3,5,5", "line 3: expected one column of classes"),
+        ("Hs/Tp,6,8\n1,10,20\n2,5,5\n,40,25", "line 4: expected a class"),
+        ("Hs/Tp,6,8\n<1,10,20\n<2,30,45\n<3,40,60", "look cumulative"),
+        ("WindSpeed,Hs,Tp,Tz\n8,2,7,9", "line 2: expected a Tp of 1 to 3 times Tz"),
+        ("WindSpeed,Hs,Tp\n8,2,9\nWindSpeed,Tp,Hs\n8,9,2", "line 3: expected the headings"),
+        ("Name,WindSpeed,Hs,Tp\nDLC6.1,0,9,13\nDLC6.1,0,9,14", r"line 3: .*\+DLC6.1"),
         ("Hs/Tp,05-Jul,07-Sep\n1,10,20", "a class such as 1.5 or 1-2, found '05-Jul'"),
         ("Hs/Tp\t6\t8\n1\t1.200\t800", "thousands"),
         ("WindSpeed,Hs,Tp,\n8,2,9,1.35", "unknown column 'column 4'"),

@@ -217,7 +217,10 @@ def test_a_stated_limit_is_a_requirement(oc4_folder, tmp_path, line, is_requirem
 def test_a_malformed_line_is_not_ignored_silently(oc4_folder, tmp_path, line, caplog):
     with pytest.raises(CaseError, match=r"line 4.*the value before the name"):
         fowtio.load(study_with(line, oc4_folder, tmp_path))
-    fowtio.load(study_with(f"END\n{line}\nThis note is about the Deck.", oc4_folder, tmp_path))
+    with pytest.raises(CaseError, match="line 5: this line is below END"):
+        fowtio.load(study_with(f"END\n{line}", oc4_folder, tmp_path))
+    notes = "END\nIt was checked in 2026 by us.\nThis note is about the Deck."
+    fowtio.load(study_with(notes, oc4_folder, tmp_path))
     assert "line 5 is below END" in caplog.text
     assert "line 6" not in caplog.text
 

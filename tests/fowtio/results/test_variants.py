@@ -74,7 +74,10 @@ def test_the_command_compares_and_writes_variants_and_survives_one_that_sinks(st
         ("a PtfmMass 1e7 2", "line 9.*either a Value or a Factor"),
         ("a PtfmMass - 1,02", "line 9.*Factor.*decimal point"),
         ("a PtfmMass - +2%", "line 9.*Factor is"),
-        ("a PtfmMass 1.02", "line 9.*3 values under 4 columns"),
+        ("a PtfmCM -14 -", r"line 9.*1 value; expected 3.*PtfmCM\.2"),
+        ("a AddBLin 1e5 -", "line 9.*6 of the diagonal, or 36"),
+        ("a PtfmCMxt - 2", "line 9.*Factor changes nothing"),
+        ("a PtfmMass 1.02", "line 9.*expected 4 columns"),
         ("a PtfmMass - -", "line 9.*either a Value or a Factor"),
         ('a UnstrLen "830 840" -', "line 9.*2 values; expected one for all, or 3"),
         ("a options.drag_model - 2", "line 9.*no number or array"),
@@ -85,6 +88,14 @@ def test_the_command_compares_and_writes_variants_and_survives_one_that_sinks(st
 def test_a_wrong_row_is_named_before_anything_is_solved(study, row, message):
     with pytest.raises(CaseError, match=message):
         fowtio.build(study("variants", row))
+
+
+def test_an_array_is_given_as_in_the_entry_of_a_study(study):
+    rows = 'a PtfmIner "7e9 8e9 9e9" -\na AddBLin "1 2 3 4 5 6" -\nb UnstrLen 840 -'
+    variants = variant_models(fowtio.build(study("variants", rows)))
+    np.testing.assert_allclose(variants["a"].value("PtfmIner"), np.diag([7e9, 8e9, 9e9]), atol=1)
+    np.testing.assert_allclose(variants["a"].value("AddBLin"), np.diag([1, 2, 3, 4, 5, 6]))
+    np.testing.assert_allclose(variants["b"].value("UnstrLen"), 840)
 
 
 def test_damping_that_the_deck_would_ignore_needs_the_entry_of_the_study(study):

@@ -71,10 +71,10 @@ def test_semicolons_with_decimal_commas_and_workbooks(tmp_path):
         (TABLE, "U,Hs,Tp,Probability,Hours\n8,1,7,1,5\n", r"Hours or one of Probability"),
         (TABLE, "U,Vhub,Hs,Tp\n8,8,1,7\n", r"one column of WindSpeed"),
         (TABLE, "U10,Hs,Tp\n8,1,7\n", r"wind speed at hub height"),
-        (TABLE, "U,Hs,Tp,Hours\n8,1,7,13%\n", r"Hours is '13%'"),
+        (TABLE, "U,Hs,Tp,Hours\n8,1,7,13%\n", r"line 2: Hours is in \[%\]"),
         (
             TABLE,
-            "Name,WindSpeed,Hs,Tp,Hours\na,8,1,7,900\na,8,3,9,50\n",
+            "Name,WindSpeed,Hs,Tp,Hours\na,8,1,7,900\n+a,8,3,9,50\n",
             r"line 3: .*different Hours",
         ),
         (TABLE.partition("\n")[2], "", r"expected headings and a load case in each row"),
@@ -105,9 +105,9 @@ def test_files_that_are_no_table(tmp_path):
             read_load_cases(tmp_path / name)
 
 
-def test_a_repeated_name_does_not_lose_its_safety_factor(tmp_path):
+def test_a_further_sea_does_not_lose_its_safety_factor(tmp_path):
     path = tmp_path / "cases.csv"
-    path.write_text("Name,WindSpeed,Hs,Tp,Hours,Safety\nu11,11,3,8,8760,0\nu11,11,9,13,0,1.35\n")
+    path.write_text("Name,WindSpeed,Hs,Tp,Hours,Safety\nu11,11,3,8,8760,0\n+u11,11,9,13,0,1.35\n")
     with pytest.raises(CaseError, match="Safety"):
         read_load_cases(path)
 

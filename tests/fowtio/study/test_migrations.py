@@ -6,7 +6,7 @@ import pytest
 
 from fowtio.design.optimisation.file import OPTIMISATION_FILE
 from fowtio.study.schemas.migrations import MIGRATIONS
-from fowtio.study.schemas.schema import read_by_schema
+from fowtio.study.schemas.reading import read_by_schema
 from fowtio.study.study_file import STUDY_FILE
 
 CASES = "--- LOAD CASES ---\nName WindSpeed Turbulence Spectrum Hs Tp\nsea 0 none jonswap 2 8\n"
@@ -14,6 +14,7 @@ CASES = "--- LOAD CASES ---\nName WindSpeed Turbulence Spectrum Hs Tp\nsea 0 non
 EXAMPLES = {
     "DirectLin": (STUDY_FILE, '"DEFAULT" {}\n60 NFreq\n'),
     "State": (STUDY_FILE, "--- TOLERANCES ---\n{} Channel Std\nsea PtfmPitch 5\n"),
+    "- or %": (STUDY_FILE, "Name WindSpeed Turbulence\n(-) (m/s) ({})\nsea 8 14\n"),
     "cobyla": (OPTIMISATION_FILE, "--- STAGES ---\nStage Method\nlocal {}\n"),
 }
 
@@ -50,7 +51,7 @@ def test_a_former_word_stays_as_it_is_in_another_place(read):
 
 def test_the_schemas_have_only_the_present_spellings():
     """The manual, the written files and the error messages take their words from the schemas."""
-    words = set(re.findall(r"\w+", repr((STUDY_FILE, OPTIMISATION_FILE))))
+    words = set(re.findall(r"\w+|%", repr((STUDY_FILE, OPTIMISATION_FILE))))
     assert words >= {migration.present for migration in MIGRATIONS if migration.present}
     assert not words & {migration.former for migration in MIGRATIONS}
 

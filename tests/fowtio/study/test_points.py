@@ -40,7 +40,7 @@ def test_rows_become_points_and_survive_a_copy(tmp_path):
         ("=1+1 1 2 3 -", "cannot name a point"),
         ('"<b>a b</b>" 1 2 3 -', "cannot name a point"),
         ("hook 1 - 3 -", "Y is '-'"),
-        ("hook 1 2", "3 values under 5 columns"),
+        ("hook 1 2", "expected 5 columns"),
         ("hook 1 2 3 blade", "one of hull, tower, nacelle"),
     ],
 )

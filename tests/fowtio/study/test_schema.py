@@ -9,7 +9,8 @@ from hypothesis import strategies as st
 
 from fowtio.errors import CaseError, FormatError
 from fowtio.study.schemas.kinds import FILE, FILES, FLAG, TEXT, WORDS, choice, number, numbers
-from fowtio.study.schemas.schema import Schema, TableSchema, Value, check_mapping, read_by_schema
+from fowtio.study.schemas.reading import read_by_schema
+from fowtio.study.schemas.schema import Schema, TableSchema, Value, check_mapping
 from fowtio.study.schemas.writing import text_by_schema
 from validation.tools.pages import entry_list
 
@@ -104,7 +105,11 @@ def test_tables_need_no_number_of_rows(read, above):
 def test_a_table_without_a_count_is_recognised_despite_a_misspelt_column(read):
     boat = read("--- BOAT FILE\n\n3 Length\nSahre Name Duties\n7 Anne -\n")
     assert [(p.line, p.text) for p in boat.problems] == [
-        (4, "unknown column Sahre; did you mean Share?")
+        (
+            4,
+            "unknown column 'Sahre'; did you mean Share? "
+            "(a column without effect is called Remarks)",
+        )
     ]
 
 
@@ -161,10 +166,10 @@ def test_empty_tables_with_and_without_rules(read, crew, between):
         ("2     NCrew", "3     NCrew", 10, "table CREW has 2 rows, but NCrew is 3"),
         ("2     NCrew", "1     NCrew", 10, "table CREW has 2 rows, but NCrew is 1"),
         ("2     NCrew", "two   NCrew", 10, "NCrew is 'two', expected a whole number"),
-        ("Share  Name", "Sahre  Name", 11, "unknown column Sahre; did you mean Share?"),
-        ("Duties", "Dutties", 11, "unknown column Dutties; did you mean Duties?"),
+        ("Share  Name", "Sahre  Name", 11, "unknown column 'Sahre'; did you mean Share?"),
+        ("Duties", "Dutties", 11, "unknown column 'Dutties'; did you mean Duties?"),
         ("Share  Name", "Part  Name", 11, "table CREW has no column Share"),
-        ("\n93     deck          -", "\n93", 15, "a row of 1 values under 3 columns"),
+        ("\n93     deck          -", "\n93", 15, "expected 3 columns"),
         ("\n93 ", "\n930", 15, "Share is 930, expected a number from 0 to 100"),
         ("20     2", "20     x", 18, "Reefs is 'x', expected a number"),
     ],

@@ -372,7 +372,7 @@ def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
     assert "exists" in cli("init", tmp_path, "--files", template.parent).err
 
 
-@pytest.mark.parametrize(("second", "warned"), [("a", True), ("A", True), ("+a", False)])
+@pytest.mark.parametrize(("second", "warned"), [("A", True), ("+a", False)])
 def test_duplicate_load_case_names(study, second, warned):
     model = fowtio.build(study(DECK, cases=["a 0 - 2 8 -", f"{second} 0 - 1 14 -"]))
     assert any(alert.code == "duplicate_name" for alert in alerts_of(model)) == warned

@@ -15,7 +15,8 @@ from fowtio.formats.text import decoded
 from fowtio.lifetime.handover import Handover
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases
-from fowtio.study.schemas.schema import Schema, read_by_schema
+from fowtio.study.schemas.reading import read_by_schema
+from fowtio.study.schemas.schema import Schema
 
 PIECES = [
     *"#%!+-=@'\" ,;|\t\\()[]/*.0é−€\N{NO-BREAK SPACE}a",
@@ -87,11 +88,12 @@ def study_with(folder, table):
     ("table", "words"),
     [
         ("Name WindSpeed Hs Tp\nsea 0 2,5 9", "line 4: Hs is '2,5'.*decimal point"),
-        ("Name WindSpeed Hs Tp Gamma\nsea 0 2,5 9", "line 4: .*4 values.*decimal points"),
-        ("Name WindSpeed Hs Tp\nsea,0,2,5,9", "line 4: a row of 5 values"),
-        ("Name WindSpeed Hs Tp\nDLC 6.1 12 3 9", "line 4: a row of 5 values"),
-        ("Name WindSpeed Hs Tp Gamma\nDLC 6.1 12 3 9 -", "line 4: a row of 6 values"),
-        ("Name Hs Tp Hs\nsea 2 9 3", "line 3: .*a column twice"),
+        ("Name WindSpeed Hs Tp Gamma\nsea 0 2,5 9", "line 4: expected 5 columns"),
+        ("Name WindSpeed Hs Tp\nsea,0,2,5,9", "line 4: expected 4 columns"),
+        ("Name WindSpeed Hs Tp\nDLC 6.1 12 3 9", "line 4: expected 4 columns"),
+        ("Name WindSpeed Hs Tp Gamma\nDLC 6.1 12 3 9 -", "line 4: expected 5 columns"),
+        ("Name Hs Tp Hs\nsea 2 9 3", "line 3: expected one column of Hs"),
+        ("Name Hs Tp Ice\nsea 2.5 9 0.1", "line 3: unknown column 'Ice'"),
     ],
 )
 def test_a_shifted_row_of_a_study_is_refused(folder, table, words):
@@ -108,8 +110,7 @@ def test_a_shifted_row_of_a_study_is_refused(folder, table, words):
         ("Name Hs Tp\nsea 2.5 9 - 50 years", ""),
         ("Name Hs Tp\nsea 2.5 9 parked", "line 4: 'parked' is ignored"),
         ("Name Hs Tp\nsea 2.5 9\n#2 9 13", "line 5 is left out as a comment"),
-        ("Name Hs Tp Ice\nsea 2.5 9 0.1", "the unknown column Ice is ignored"),
-        ("Name Hs Tp\n(-) (fathoms) (s)\nsea 2.5 9", "Hs is read in m, and not in fathoms"),
+        ("Name Hs Tp Ice\nsea 2.5 9 thin", "the unknown column 'Ice' has no effect"),
     ],
 )
 def test_a_cell_of_a_study_is_used_or_reported(folder, caplog, table, warning):
