@@ -10,7 +10,7 @@ from fowtio.formats.tables.layout import COMMENT, REMARK, SAMPLE, TableLayout
 
 TWO_NUMBERS = re.compile(r"\d[\s,;|]+[-+.]?\d")
 _NO_NAME = re.compile(r"\d[\d\W]*")
-RULE = re.compile(r'[\s"]*[-=*_~]{3,}(?:.*[-=*_~]{3}|\D*)\W*')
+RULE = re.compile(r'[\s"]*[-=*_~]{3,}(?:.*[-=*_~]{3}|\D*)\W*|[-\s,;|"]+')
 _WORDS = re.compile(r"(?>\s*(?:\w+-)?[^\W\d_]+[:,.]?(?!\S))++\s*")
 
 

@@ -20,6 +20,9 @@ _DISTINCT = re.compile(
     r"|radians|tonnes|lbs|kips"
 )
 """Units that cannot be another word, so that they need no introduction."""
+_GENERAL = re.compile(
+    r"(?i)((all|are|given|units?|values|everything|heights|lengths|speeds|angles|masses) ?)*"
+)
 
 
 class Mention(NamedTuple):
@@ -95,7 +98,8 @@ def stated_unit(
     named = [m for m in similar if any(means(s) or means(s.removesuffix("s")) for s in m.subjects)]
     unit = own or (named[0].unit if named else "")
     if own:
-        doubts = named
+        general = (m for m in similar if m.sign in ("in", "unit", "units", ":") and _is_general(m))
+        doubts = [*named, *general]
     elif named:  # a text may go on to say that the values were converted
         loose = (m for m in similar if m.line == named[0].line and not m.sign)
         doubts = [*named, *loose]
@@ -105,6 +109,11 @@ def stated_unit(
         if factor(mention, unit or usual or "") != 1:
             raise UnitConflict(name, mention, unit or usual or "")
     return unit
+
+
+def _is_general(mention: Mention) -> bool:
+    """Return whether a unit is stated for everything, as in "all heights in feet"."""
+    return any(_GENERAL.fullmatch(subject) for subject in mention.subjects[:1])
 
 
 def _is_another_quantity(unit: str, usual: str) -> bool:

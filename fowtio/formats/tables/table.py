@@ -36,6 +36,7 @@ _DECIMAL_COMMA = re.compile(r",(?=\d+(?:[eEdD][-+]?\d+|[^\S\n]?[^\d\s.,].*)?$)",
 _THOUSANDS = re.compile(rf"(?<=\d)[{SPACES}](?=\d{{3}}\b)")
 _THREE_DECIMALS = re.compile(r"(?:[-+]?\d+[.,]\d{3}(?:\n|\Z)){50,}+")
 _AFTER_NUMBER = re.compile(r"\d\s?[^-+\d\s.,eEdD]|\d\s?de")
+_WITHOUT_NUMBERS = str.maketrans("", "", "0123456789+-.,eE\n")  # ten times as fast as a search
 _MOST_TEXTS = 2000  # titles and comments in which units are sought
 MeaningOf = Callable[[str], object]
 """Returns one value for all names of the same quantity."""
@@ -132,7 +133,8 @@ class CellTable:
             Some cells have a unit, and the heading or another number has a different one.
         """
         unit = self.units[k]
-        if not _AFTER_NUMBER.search("\n".join(cells)):
+        text = "\n".join(cells)
+        if not (text.translate(_WITHOUT_NUMBERS) and _AFTER_NUMBER.search(text)):
             return cells, unit
         pairs = list(map(number_and_unit, cells))
         stated = unit.strip("-")
@@ -189,6 +191,12 @@ class CellTable:
         below = np.arange(self.layout.start, len(self.sheet.lines)) + 1
         others = np.setdiff1d(below, self.lines, assume_unique=True)
         return [line for line in others.tolist() if any(self.row(line))]
+
+    @property
+    def worded_lines(self) -> list[int]:
+        """The lines of the rows that do not begin with a digit, and so may be headings or units."""
+        texts = self.sheet.lines
+        return [line for line in self.lines if not texts[line - 1].lstrip()[:1].isdigit()]
 
     def omissions(self) -> list[str]:
         """Return what is not read although it looks like data, and what to do about it."""
@@ -355,14 +363,10 @@ def _with_row_of_units(table: CellTable) -> CellTable:
 
 def _without_repeated_headings(table: CellTable) -> CellTable:
     """Return a table without the rows that repeat its headings or its units."""
-    layout, texts = table.layout, table.sheet.lines
-    head = [table.row(k + 1) for k in (layout.heading, layout.start - 1)]
-    starts = tuple({texts[k].lstrip()[:2] for k in (layout.heading, layout.start - 1)})
-    if not any(layout.headings):
+    if not any(table.headings):
         return table
-    repeats = {
-        k for k in table.lines if texts[k - 1].lstrip().startswith(starts) and table.row(k) in head
-    }
+    head = [table.row(table.layout.heading + 1), table.row(table.layout.start)]
+    repeats = {line for line in table.worded_lines if table.row(line) in head}
     return replace(table, lines=[k for k in table.lines if k not in repeats]) if repeats else table
 
 
@@ -388,19 +392,24 @@ def completed(
     remarks = _other_headings_refused(table)
     if texts is None:
         # The lines of headings and units are no text, but those between them are.
-        head = (layout.heading, layout.start - 1 if any(layout.units) else layout.heading)
+        of_units = layout.start - 1 if layout.start - 1 > layout.heading else layout.heading - 1
+        head = (layout.heading, of_units if any(layout.units) else layout.heading)
         above = [k + 1 for k in range(layout.start) if k not in head or not any(layout.headings)]
         texts = [m for k in (*above, *remarks)[:_MOST_TEXTS] for m in mentions(k, lines[k - 1])]
         texts += mentions(1, table.sheet.name)
 
     def means(name: str, phrase: str) -> bool:
-        return meaning_of(phrase) == meaning_of(name)
+        return bool(name) and meaning_of(phrase) == meaning_of(name)
 
+    within = [m for m in texts if layout.start < m.line <= max(table.lines[-1:], default=0)]
+    outside = [m for m in texts if m not in within]
     units = list(table.units)
     for k, name in enumerate(table.names if texts else ()):
         own, usual = units[k].strip("-"), unit_of(name) if unit_of else None
         try:
-            stated = stated_unit(name, own, usual, texts, partial(means, name))
+            stated = stated_unit(name, own, usual, outside, partial(means, name))
+            # A text among the rows may mean only some of them, so it can only contradict.
+            stated_unit(name, stated, usual, within, partial(means, name if stated else ""))
         except UnitConflict as conflict:
             hint = f"{conflict}. Write its unit in its heading, and no other in a title or comment"
             line = conflict.mention.line
@@ -415,7 +424,7 @@ def _other_headings_refused(table: CellTable) -> list[int]:
     head = [table.row(layout.heading + 1), table.row(layout.start)]
     names = {name.lower() for name in table.names if name}
     has_numbers = any(sum(map(is_value, table.row(k))) > 1 for k in table.lines[:1])
-    without_numbers = [k for k in table.lines if not TWO_NUMBERS.search(lines[k - 1])]
+    without_numbers = [k for k in table.worded_lines if not TWO_NUMBERS.search(lines[k - 1])]
     others = [k for k in (*table.left_out, *without_numbers) if table.row(k) not in head]
     for line in others[:_MOST_TEXTS] if has_numbers else ():
         text = lines[line - 1]

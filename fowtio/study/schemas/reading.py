@@ -82,12 +82,11 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
 def _mentions(given: Given, lines: Sequence[str]) -> list[Mention]:
     """Return the units in the comments that belong to an entry or a table."""
     found = [m for line in sorted(given.comments) for m in mentions(line, lines[line - 1])]
-    for line in given.head:
-        found += mentions(line, lines[line - 1].partition("!")[2])
-    for line in given.rows:  # a remark on one row cannot give a unit to the others
+    for line in (*given.head, *given.rows):
         remark = re.split(r"!|\s[#%]|\s[-–]\s+(?=[^\W\d])", lines[line - 1], maxsplit=1)[1:]
-        found += (m._replace(subjects=()) for m in mentions(line, "".join(remark)))
-    return found
+        found += mentions(line, "".join(remark))
+    # A comment below it may belong to what follows.
+    return [m._replace(subjects=()) if m.line > given.last_line else m for m in found]
 
 
 def _entry_text(given: Given, text: str, texts: Sequence[Mention], contents: Contents) -> str:

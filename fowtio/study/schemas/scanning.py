@@ -89,6 +89,8 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
                     table = None
                 comments, last_rule = set(), line
             comments.add(line)
+            if table and last_rule < table.last_line:
+                table.comments.add(line)
             if len(cells) == width > 0 and re.fullmatch(r"[#%]\d+\w?", cells[0]):
                 advice = f'If it is a row, write "{cells[0]}"; otherwise put a blank after its sign'
                 log.warning(f"{contents.path}, line {line} is left out as a comment. {advice}.")
@@ -149,6 +151,8 @@ def _headed_table(schema: Schema, text: str) -> TableSchema | None:
     More than half of the cells must match, so that a misspelt heading is still recognised.
     """
     cells = set(heading_cells(head_text(text), " "))
+    if any(map(is_number, cells)):
+        return None
 
     def matches(table: TableSchema) -> int:
         return sum(table.column(split_unit(cell, table.unit_of)[0]) is not None for cell in cells)
@@ -189,7 +193,7 @@ def _belongs(
         return is_row or (is_adjacent and not is_described and not is_number(cells[0]))
     if item:
         return is_adjacent and len(cells) >= width and after_name[:1] not in _DASHES
-    if headed and len(cells) > 1 and not any(map(is_number, cells)):
+    if headed and len(cells) > 1:
         return heading_cells(head_text(text), " ") == table.headings
     is_misspelt_entry = len(values) < len(cells) != width and (is_described or len(cells) == 2)
     return is_adjacent or is_subheading(text) or not is_misspelt_entry
