@@ -75,7 +75,7 @@ _SIZES = {
     "mass per length": {"kg/m": 1.0, "t/m": 1e3},
     "life": {"years": 1.0, "months": 1 / 12},
     "money": {"eur €": 1.0, "keur": 1e3, "meur": 1e6},
-    "other money": {"usd $ gbp £ nok": 1.0},
+    "other money": {"usd $ gbp nok": 1.0},
     "metric, long or short tons": {"ton tons": 1.0},
     "fraction": {"fraction 1": 1.0, "% percent pct": 0.01},
     "frequency": {"hz 1/s": tau, "rad/s": 1.0},

@@ -169,7 +169,7 @@ def _read_table(
         column = schema.column(name)
         if unit == "-" and column and column.kind.unit == "%":
             values = [number(cell) for cell in columns.cells[name] if is_number(cell)]
-            if any(0 < value < 1 for value in values):
+            if 0 < max(values, default=0.0) < 1:
                 words = f"{name} may be a fraction or in per cent; write (fraction) or (%) for (-)"
                 contents.problem(schema.key, words, layout.start)
     columns.store(schema, contents)

@@ -2,6 +2,7 @@
 keeps.
 """
 
+import re
 from dataclasses import replace
 
 import numpy as np
@@ -143,7 +144,7 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
 def test_a_changed_hull_file_keeps_the_rest():
     path = SEARCHES / "barge_5mw.toml"
     text = changed_hull(path, {"length": 44.5, "mooring.offset": 7.0})
-    assert "length = 44.5  # along x" in text
+    assert re.search(r"length = 44\.5 +# along x", text)
     different = [
         a for a, b in zip(text.split("\n"), path.read_text().split("\n"), strict=True) if a != b
     ]
