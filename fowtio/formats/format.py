@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -57,6 +58,22 @@ class Inspection:
     problems: tuple[str, ...]
 
 
+def how_to_give(**entries: str) -> str:
+    """Return where a user gives settings of a reader, from their entries in a study by option."""
+    options = " and ".join(f"--{option}" for option in entries)
+    return f"({' and '.join(entries.values())} in a study; {options} in fowtio check and convert)"
+
+
+def for_comparison(message: str, file: int) -> str:
+    """Return a message with the advice of `how_to_give` for a numbered file of a comparison."""
+
+    def advice(match: re.Match[str]) -> str:
+        settings = (f"--read {file}:{name}=..." for name in re.findall(r"--(\w+)", match[1]))
+        return f"({' '.join(settings)})"
+
+    return re.sub(r"\([\w ]+ in a study; ([-\w ]+) in fowtio check and convert\)", advice, message)
+
+
 class SeveralBodies(FormatError):
     """A file of several bodies was read without choosing one.
 
@@ -90,8 +107,8 @@ class SeveralBodies(FormatError):
             line,
             expected=f"one {what}",
             found=actual or f"{len(self.names)}: {listing}",
-            hint="Choose with body=... (--body on the command line, HydroBody in a study): "
-            f"{listing}; or all, to join them rigidly",
+            hint=f"Choose among {listing}; or all, to join them rigidly"
+            f" {how_to_give(body='HydroBody')}",
         )
 
 

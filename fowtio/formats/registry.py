@@ -18,7 +18,14 @@ from fowtio.formats.deck.seastate import SEASTATE
 from fowtio.formats.deck.subdyn import SUBDYN
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN
 from fowtio.formats.deck.turbine.servodyn import SERVODYN
-from fowtio.formats.format import Format, Inspection, SeveralBodies, head_lines, read_head
+from fowtio.formats.format import (
+    Format,
+    Inspection,
+    SeveralBodies,
+    head_lines,
+    how_to_give,
+    read_head,
+)
 from fowtio.formats.hdf5 import refuse_foreign_hdf5
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
@@ -275,7 +282,8 @@ def _every_body(
     file_format: Format, path: Path, names: Sequence[str]
 ) -> tuple[list[tuple[str, str]], list[str]]:
     """Return the summary (label, text) and the problems of each body of a file of several."""
-    listing = f"{len(names)}: {', '.join(names)}; choose one, or all (--body, HydroBody)"
+    listing = f"{len(names)}: {', '.join(names)}; choose one, or all"
+    listing += f" {how_to_give(body='HydroBody')}"
     rows, problems = [("bodies", listing)], []
     for k in range(1, len(names) + 1):
         try:

@@ -199,5 +199,5 @@ def _reordered(file: MooringFile) -> list[str]:
 def _require_zero(file: MooringFile, section: str, columns: slice, names: str) -> None:
     for line, row in file.rows[section]:
         if any(number(cell) for cell in row[columns]):
-            hint = "MoorDyn 2 has no such column; run the deck in its own version with --as-is"
+            hint = "MoorDyn 2 has no such column; fowtio openfast --as-is runs the deck as it is"
             raise FormatError(file.path, line, f"zero for {names}", " ".join(row), hint)

@@ -189,7 +189,7 @@ class _WindioReader:
         others = [name for name in self.components if name not in _READ]
         others += [name for name in ("assembly", "airfoils", "control") if name in self.data]
         parts = [f"{', '.join(keys)} of {owner}" for owner, keys in self.ignored.items()]
-        parts += [f"{', '.join(others)}, because --turbine gives the turbine"] if others else []
+        parts += [f"{', '.join(others)}, because a deck gives the turbine"] if others else []
         return f"ignored in {self.path.name}: {'; '.join(parts) or 'nothing'}"
 
     def _extract(self) -> str:

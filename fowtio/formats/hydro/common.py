@@ -14,7 +14,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import SeveralBodies, span
+from fowtio.formats.format import SeveralBodies, how_to_give, span
 from fowtio.formats.text import number_table, numbers
 from fowtio_model.conventions import PLATFORM_DOFS, move_matrix, weight_stiffness
 from fowtio_model.environment.airy import wavenumber
@@ -30,7 +30,7 @@ LARGEST = 1e60  # beyond every coefficient; a larger number counts as missing
 _NOT_FINITE = re.compile(r"[-+]?\b(?:nan|inf(?:inity)?)\b|\*{3,}", re.IGNORECASE)
 FLOATS_FREELY = Note(
     "the file has no displaced volume; the body is assumed to displace its mass "
-    "(--volume, HydroVolume)"
+    + how_to_give(volume="HydroVolume")
 )
 WEIGHT_SUBTRACTED = HydroContents(stiffness="buoyancy alone, after subtracting the stated weight")
 WEIGHT_ASSUMED = HydroContents(
@@ -443,11 +443,11 @@ def _drop_unusable(bodies: Sequence[HydroBody], fields: dict[str, Any]) -> list[
         if gaps.any():
             del fields[f"added_mass_{limit}"]
             text = f"the {limit}-frequency added mass has missing values and is left out"
-            notes.append(Note(text, omega=0.0))  # a repair, with the lowest frequency it affects
+            notes.append(Note(text, omega=np.inf))  # a repair that affects no wave
     lacks_volume = any(body.volume is None and np.any(body.position) for body in bodies)
     if lacks_volume and fields.pop("hydrostatic_stiffness", None) is not None:
         text = "the hydrostatic stiffness is left out: moving it to the origin needs the displaced"
-        notes.append(Note(f"{text} volume (--volume, HydroVolume)"))
+        notes.append(Note(f"{text} volume {how_to_give(volume='HydroVolume')}"))
     return notes
 
 

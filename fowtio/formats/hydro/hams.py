@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, how_to_give
 from fowtio.formats.hydro.common import BodyChoice, Weight, describe_hydro, hydro_problems
 from fowtio.formats.hydro.wamit import SUFFIXES, read_wamit
 from fowtio.formats.text import find_file, find_paths, number_at, read_lines
@@ -68,9 +68,8 @@ def read_hams(
     # The length scale is 1 m unless the user gives one. Say so if the control file has another.
     if length or _values(control, "Reference_body_length") == [1]:
         return hydro
-    text = (
-        "Reference_body_length is not 1, but a length scale of 1 m is assumed (--length, HydroULEN)"
-    )
+    advice = how_to_give(length="HydroULEN")
+    text = f"Reference_body_length is not 1, but a length scale of 1 m is assumed {advice}"
     return replace(hydro, notes=(*hydro.notes, Note(text)))
 
 

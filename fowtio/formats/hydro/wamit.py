@@ -21,7 +21,7 @@ from numpy.typing import ArrayLike
 
 from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, SeveralBodies, head_lines, span
+from fowtio.formats.format import Format, SeveralBodies, head_lines, how_to_give, span
 from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
     WEIGHT_UNKNOWN,
@@ -351,7 +351,8 @@ def _doubts(fields: CoefficientFields, frequency: str, lacks_points: bool) -> li
     texts = []
     if lacks_points:
         texts.append(
-            "the reference points of all bodies are taken at the origin (--point, HydroRefPoint)"
+            "the reference points of all bodies are taken at the origin "
+            + how_to_give(point="HydroRefPoint")
         )
     if "excitation" in fields:
         # A mode from surge to pitch that radiates waves must be excited by waves in its plane.
@@ -367,8 +368,8 @@ def _doubts(fields: CoefficientFields, frequency: str, lacks_points: bool) -> li
         if heave_at_highest.real > max(3 * abs(heave_at_lowest), 10 * abs(heave_at_highest.imag)):
             texts.append(
                 f"the first column is read as {frequency}, but the heave force at the highest "
-                "frequency is that of long waves; HAMS often writes omega (--frequency, "
-                "HydroFrequency)"
+                "frequency is that of long waves; HAMS often writes omega "
+                + how_to_give(frequency="HydroFrequency")
             )
     return [Note(text) for text in texts]
 
@@ -393,8 +394,9 @@ def _check_limits(path: str | Path, fields: CoefficientFields) -> None:
             path,
             expected="the zero-frequency added mass near that of the lowest frequency",
             found="it near that of the highest, and the infinite-frequency one near the lowest",
-            hint="Either the first column has another meaning (--frequency, HydroFrequency; HAMS "
-            "often writes omega), or the rows of zero and infinite frequency are exchanged",
+            hint="Either the rows of zero and infinite frequency are exchanged, or the first column"
+            " has another meaning, as in many files of HAMS "
+            + how_to_give(frequency="HydroFrequency"),
         )
 
 

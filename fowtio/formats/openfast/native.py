@@ -70,7 +70,8 @@ def require_permission(libraries: Sequence[NativeLibrary], allowed: bool) -> Non
         listed = "".join(f"\n  {library}" for library in libraries)
         raise ModelError(
             f"The input names native code, which would run with your rights:{listed}\n"
-            f"Give {OPTION} if you trust its source, or name your own controller with --library."
+            f"If you trust its source, give {OPTION} to fowtio openfast or fowtio simulate. They"
+            " also take your own controller with --library."
         )
 
 

@@ -20,7 +20,7 @@ MIN_MEAN_INTENSITY = 0.04  # offshore means are 5 % and more; σ in m/s read as 
 CUT_IN = 4.0  # m/s; slower wind causes no fatigue of a parked turbine
 MAX_INACTIVE = 0.5  # of the hours; wind is this often below cut-in only for means below 4.3 m/s
 FAILED_CASES = "load cases failed"
-_WEIBULL = "a scatter matrix takes its wind from --weibull."
+_WEIBULL = "a scatter matrix takes its wind from fowtio loads --weibull."
 
 
 def total_hours(cases: Iterable[LoadCase]) -> float:
@@ -122,8 +122,8 @@ def _turbulence_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     """Withhold the verdict if the turbulence is absent, or so weak that its unit seems wrong."""
     code = "fatigue_turbulence"
     remedy = (
-        "In the column Turbulence or with --turbulence, give an IEC class (A+, A, B, C) or the "
-        "intensity in per cent: 14, not 0.14."
+        "In the column Turbulence or with fowtio loads --turbulence, give an IEC class (A+, A, B, "
+        "C) or the intensity in per cent: 14, not 0.14."
     )
     windy = [case for case in cases if case.wind_speed > (0.0 if case.parked is None else CUT_IN)]
     intensity = {case: turbulence_intensity(case, ModelOptions()) for case in windy}

@@ -191,7 +191,7 @@ def _repairs(model: Model) -> Iterator[Finding]:
             yield Finding("", message)
         else:
             message = (
-                "The hydrodynamic coefficients were repaired above the frequencies of usual"
+                "The hydrodynamic coefficients were repaired outside the frequencies of usual"
                 f" waves: {text}."
             )
             yield Finding("", message, severity=INFO)

@@ -1,6 +1,8 @@
 """Coefficient files with faults, several bodies, or conventions that the user must state."""
 
 import json
+import re
+import shutil
 from dataclasses import replace
 
 import numpy as np
@@ -211,3 +213,15 @@ def test_aqwa_qtf_repeats_its_header(tmp_path):
     path = put(tmp_path / "a.QTF", first + second.replace("\n  1 ", "\n  2 ").partition("\n")[2])
     for body in (1, 2):
         assert np.all(read_aqwa_qtf(path, body=body).difference == 1e3 * body)
+
+
+@pytest.mark.extended
+def test_a_missing_limit_of_the_added_mass_is_only_a_note(oc4_folder, tmp_path):
+    deck = shutil.copytree(oc4_folder / "input", tmp_path / "deck")
+    path = deck / "hydro" / "oc4.1"
+    text, count = re.subn(r"(?m)^( *-[\d.E+]+ +1 +1 +)\S+", r"\1NaN", path.read_text())
+    assert count == 1
+    path.write_text(text)
+    model = fowtio.build(deck / "oc4.fst")
+    repairs = [a for a in fowtio.analyse(model).alerts if a.code == "coefficient_repair"]
+    assert [alert.severity for alert in repairs] == ["info"]

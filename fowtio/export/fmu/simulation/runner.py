@@ -262,7 +262,7 @@ class Runner:
         if not Path(self.folder, self.library.path.relative_to(self.path)).is_file():
             raise ModelError(
                 f"{self.path} has no binary for this computer; export it with"
-                f" --platform {this_platform() or 'all'}"
+                f" fowtio fmu --platform {this_platform() or 'all'}"
             )
         messages: list[str] = []
 
