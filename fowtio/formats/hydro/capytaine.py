@@ -19,7 +19,7 @@ from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
 from fowtio.formats.bounded import load_dataset
-from fowtio.formats.format import Format
+from fowtio.formats.format import Format, how_to_give
 from fowtio.formats.hydro.common import (
     FLOATS_FREELY,
     SPRINGS_UNKNOWN,
@@ -46,9 +46,20 @@ from fowtio_model.hydro.contents import ADDITIONAL, SPRINGS, WEIGHT, HydroConten
 
 _FREQUENCY_DIMS = ("omega", "period", "freq", "wavenumber", "wavelength")
 _EXTRA_DIMS = ("water_depth", "rho", "g", "body_name", "forward_speed")
-_NO_CENTRE = Note(
+_MATRIX_DIMS = ("radiating_dof", "influenced_dof")
+_WATER = ("rho", "g", "water_depth")
+_FORCES = ("excitation_force", "Froude_Krylov_force", "diffraction_force")
+_DIMENSIONS = {  # those of a run on which the variables can depend
+    ("added_mass", "radiation_damping"): (*_FREQUENCY_DIMS, *_MATRIX_DIMS),
+    _FORCES: (*_FREQUENCY_DIMS, "wave_direction", "influenced_dof"),
+    ("inertia_matrix", "hydrostatic_stiffness"): _MATRIX_DIMS,
+    tuple(f"additional_{name}" for name in ADDITIONAL): _MATRIX_DIMS,
+    ("rotation_center", "center_of_mass", "center_of_buoyancy"): (),
+    ("disp_volume", "disp_mass", *_WATER): (),
+}
+NO_CENTRE = Note(
     "the file has no rotation centre; the origin is assumed as the reference point. Many runs "
-    "use the centre of mass: set the point of this one (--point, HydroRefPoint)"
+    f"use the centre of mass: set the point of this one {how_to_give(point='HydroRefPoint')}"
 )
 
 
@@ -67,6 +78,7 @@ def read_capytaine(
     the file has mass properties; otherwise no stiffness is returned.
     """
     data = _single_problem(path, load_dataset(Path(path)))
+    data = _without_repeats(path, data)
     frequency_dim, omega = _omega(path, data)
     names = list(_bodies(data["radiating_dof"].values))
     chosen = choose_bodies(path, body, names)
@@ -109,7 +121,7 @@ def read_capytaine(
 
 def _rigid_motions(path: str | Path, data: xr.Dataset, names: list[str]) -> xr.Dataset:
     """Select surge to yaw of the named bodies, in this order."""
-    for dim in ("radiating_dof", "influenced_dof"):
+    for dim in _MATRIX_DIMS:
         known = _bodies(data[dim].values)
         data = data.sel(
             {dim: [d for name in names for d in _rigid_labels(path, known.get(name, {}), name)]}
@@ -142,7 +154,7 @@ def _body(
     """
     file_point = _centre(path, data, "rotation_center")
     if point is None and file_point is None:
-        notes.append(_NO_CENTRE)
+        notes.append(NO_CENTRE)
     if point is None:
         point = np.zeros(3) if file_point is None else file_point
     elif file_point is not None and not np.allclose(point, file_point, atol=1e-3):
@@ -180,16 +192,49 @@ def _single_problem(path: str | Path, data: xr.Dataset) -> xr.Dataset:
                 hint="Select one and save it apart",
             )
     data = data.squeeze([d for d in _EXTRA_DIMS if d in data.dims])
-    for name in ("rho", "g", "water_depth"):
-        if name not in data or data[name].size != 1:
-            raise FormatError(
-                path,
-                expected=f"one {name}",
-                found="none" if name not in data else f"{data[name].size}",
-            )
+    for name in _WATER:
+        if name not in data:
+            raise FormatError(path, expected=f"one {name}", found="none")
     if "forward_speed" in data and np.any(data["forward_speed"].values != 0):
         raise FormatError(path, expected="forward_speed 0", found=str(data["forward_speed"].values))
     return data
+
+
+def _without_repeats(path: str | Path, data: xr.Dataset) -> xr.Dataset:
+    """Return a dataset that was joined from several runs in the layout of a single run.
+
+    Joining repeats a variable along dimensions on which it cannot depend, and repeats the labels
+    where runs overlap. A run that lacks a value leaves NaN. FormatError is raised if the runs
+    disagree on a value.
+    """
+    joined = {*map(str, data["added_mass"].dims), "wave_direction"}
+    repeated = [
+        dim
+        for dim in (*_FREQUENCY_DIMS, "wave_direction", *_MATRIX_DIMS)
+        if dim in data.indexes and not data.indexes[dim].is_unique
+    ]
+    variables = {}
+    for names, own_dims in _DIMENSIONS.items():
+        for name in filter(data.__contains__, names):
+            array = data[name].reset_coords(drop=True)
+            for dim in joined.difference(own_dims).intersection(array.dims):
+                array = _common_value(array, dim, path, name)
+            for dim in set(repeated).intersection(array.dims):
+                array = array.groupby(dim).map(_common_value, args=(dim, path, name))
+            variables[name] = array.assign_attrs(data[name].attrs)
+    rest = data.drop_vars(variables)
+    return (rest.drop_duplicates(repeated) if repeated else rest).assign(variables)
+
+
+def _common_value(array: xr.DataArray, dim: str, path: str | Path, name: str) -> xr.DataArray:
+    """Return the value that all runs along a dimension give to the variable `name`."""
+    value = array.isel({dim: array.notnull().argmax(dim)}).reset_coords(drop=True)
+    # Runs on different machines or threads differ by rounding.
+    finite_values = array.where(np.isfinite(array))
+    if (abs(finite_values - value) > 1e-4 * abs(finite_values).max()).any():
+        hint = "The file joins different problems; save one of them apart"
+        raise FormatError(path, None, f"the same {name} along {dim}", "different values", hint)
+    return value
 
 
 def _omega(path: str | Path, data: xr.Dataset) -> tuple[str, np.ndarray]:
@@ -242,7 +287,7 @@ def _excitation(path: str | Path, data: xr.Dataset, frequency_dim: str) -> np.nd
 
     The sum of the Froude-Krylov and diffraction forces checks the total, or replaces a missing one.
     """
-    names = ("Froude_Krylov_force", "diffraction_force")
+    _, *names = _FORCES
     parts = [_complex(data[name], frequency_dim) for name in names if name in data]
     if "excitation_force" not in data:
         return parts[0] + parts[1] if len(parts) == 2 else None
@@ -291,7 +336,7 @@ def _stiffness(
             centre = point + first_moments / mass
     if mass is None or centre is None:
         text = "the hydrostatic stiffness is left out: it includes a weight that the file does not"
-        notes.append(Note(f"{text} give (--mass and --centre, HydroMass and HydroCM)"))
+        notes.append(Note(f"{text} give {how_to_give(mass='HydroMass', centre='HydroCM')}"))
         return None
     return without_weight(matrix, mass, centre, point, float(data["g"]))
 

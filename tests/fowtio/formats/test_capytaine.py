@@ -254,3 +254,34 @@ def test_real_file_of_two_equal_bodies():
     np.testing.assert_allclose(
         first.excitation[head_on, :, 2], second.excitation[head_on, :, 2], rtol=2e-2
     )
+
+
+def join(data, dim, blocks, **options):
+    parts = [data.isel({dim: block}) for block in blocks]
+    return xr.concat(
+        parts, options.pop("along", dim), data_vars="all", join="outer", compat="equals", **options
+    )
+
+
+@pytest.mark.parametrize(
+    "joined",
+    [
+        lambda data: join(data, "omega", [np.s_[3:], np.s_[:3]], coords="all"),
+        lambda data: join(data, "omega", [np.s_[:4], np.s_[3:]]),
+        lambda data: join(data, "wave_direction", [np.s_[:3], np.s_[1:]], coords="all"),
+        lambda data: join(data, "omega", [np.s_[:3], np.s_[3:]], along="run", coords="different"),
+    ],
+    ids=["frequencies", "overlapping frequencies", "directions", "a new dimension"],
+)
+@pytest.mark.extended
+def test_joined_runs_equal_a_single_run(path, joined):
+    assert_equal(read_capytaine(bend(path, joined)), synthetic(), 0.0)
+
+
+def test_joined_runs_of_different_bodies_are_refused(path):
+    def joined(data):
+        other = data.assign(disp_volume=2 * data["disp_volume"])
+        return xr.concat([data.isel(omega=[1, 2]), other.isel(omega=[3])], "omega", data_vars="all")
+
+    with pytest.raises(FormatError, match="the same disp_volume along omega"):
+        read_capytaine(bend(path, joined))
