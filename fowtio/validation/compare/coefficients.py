@@ -12,8 +12,9 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert
-from fowtio.errors import ModelError
-from fowtio.formats.format import SeveralBodies
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.format import for_comparison
+from fowtio.formats.hydro.capytaine import NO_CENTRE
 from fowtio.formats.hydro.common import per_body, phase_to_origin, wave_number
 from fowtio.formats.hydro.read import hydro_format_name, hydro_options, is_hydro, read_hydro
 from fowtio.progress import log
@@ -147,8 +148,9 @@ def _read(file: _ComparedFile, *, repair: bool = False) -> HydroCoefficients:
     crest = options.pop("crest", None)
     try:
         hydro = read_hydro(file.path, **options)
-    except SeveralBodies as error:
-        raise ModelError(f"{error}. In a comparison, write --read {file.number}:body=1") from None
+    except FormatError as error:
+        hint = for_comparison(error.hint, file.number)
+        raise FormatError(error.path, error.line, error.expected, error.found, hint) from None
     if crest is None or hydro.excitation is None or hydro.heading is None:
         return hydro
     (point,) = per_body(file.path, "x and y of the crest", crest, count=1, width=2)
@@ -203,7 +205,7 @@ def _assumptions(file: _ComparedFile, hydro: HydroCoefficients) -> list[str]:
         notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
     if hydro.hydrostatic_stiffness is not None:
         notes.append(f"hydrostatics: {hydro.contents.stiffness}")
-    return notes + [note.text for note in hydro.notes]
+    return notes + [for_comparison(note.text, file.number) for note in hydro.notes]
 
 
 def _agree(differences: Sequence[CoefficientDifference]) -> bool:
@@ -283,6 +285,8 @@ def _likely_causes(
             message = f"The coefficients differ as if {file.label} had a ULEN of {factor:.3g} m."
             yield _suggestion(file, "length", message, f"length={factor:.3g}")
 
+    # Yet their point is usually the origin, and that of Capytaine the centre of mass.
+    suspects.sort(key=lambda pair: NO_CENTRE not in sets[pair[0].label].notes)
     for file, other in suspects:
         if file.lacks("point") and (height := height_shift(sets[file.label], sets[other.label])):
             message = f"Roll and pitch differ as if {file.label} referred to z = {height:.3g} m."

@@ -440,7 +440,7 @@ def _check_length(records: Sequence[Record], start: int, discard: float) -> None
         raise ModelError(
             f"{shortest.source}: fewer than {MIN_SAMPLES} samples remain after"
             f" {discard:g} s of {np.ptp(shortest.time):g} s are discarded. Check Discard"
-            " and FroudeScale of a study, or the option --discard"
+            " and FroudeScale of a study, or fowtio validate --discard"
         )
 
 

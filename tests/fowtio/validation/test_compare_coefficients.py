@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+import xarray as xr
 from typer.testing import CliRunner
 
 import fowtio
@@ -216,3 +217,13 @@ def test_a_wrong_option_is_a_usage_error(original, option):
 def test_coefficients_are_compared_only_with_each_other(original):
     with pytest.raises(fowtio.ModelError, match="HydroFile"):
         fowtio.compare([original, ROOT / "README.md"])
+
+
+def test_a_capytaine_file_without_its_centre_is_suspected_before_a_wamit_set(tmp_path):
+    write_wamit(HULL, tmp_path / "hull")
+    moved, _ = seen_from(HULL, (0.0, 0.0, -9.0))
+    data = xr.load_dataset(write_capytaine(moved, tmp_path / "moved.nc"))
+    data.drop_vars("rotation_center").to_netcdf(tmp_path / "old.nc", engine="h5netcdf")
+    comparison = fowtio.compare([tmp_path / "hull.1", tmp_path / "old.nc"])
+    assert any("--read 2:point=0,0,-9" in alert.remedy for alert in comparison.alerts)
+    assert "--read 2:point=" in " ".join(comparison.sources[1].notes)
