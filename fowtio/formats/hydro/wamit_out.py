@@ -51,7 +51,7 @@ from fowtio_model.hydro.coefficients import HydroCoefficients
 from fowtio_model.hydro.contents import PrintedMotions
 
 _PERIOD = re.compile(r"Wave period\s*(?:\(sec\))?\s*=\s*(\S+)")
-_SOLVED = re.compile(r"\s+-?\d+\.\d+\s+\d\d:\d\d:\d\d\s")
+_SOLVED = re.compile(r"-?\d+\.\d+ \d\d:\d\d:\d\d\b")
 _TITLE = re.compile(r"\s*[A-Z]{4}")  # of the next table: motions, drift forces, pressures
 _PeriodBlock = tuple[float, int, int]  # wave period [s], index of its first line, and of its end
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"
@@ -94,7 +94,7 @@ def read_wamit_out(
 
     `excitation` is "diffraction" or "haskind"; the other one is taken when the run has only that.
     """
-    lines = read_lines(path)
+    lines = [_without_padding(line) for line in read_lines(path)]
     head = _head(path, lines)
     chosen = choose_bodies(path, body, range(1, len(head["bodies"]) + 1))
     body = ",".join(str(k + 1) for k in chosen)
@@ -134,6 +134,14 @@ def read_wamit_out(
     )
 
 
+def _without_padding(line: str) -> str:
+    """Return a line with single blanks, and none beside the punctuation of a title.
+
+    The versions of WAMIT align their titles differently.
+    """
+    return " ".join(line.split()).replace(" :", ":").replace(" =", "=").replace(", ", ",")
+
+
 def _head(path: str | Path, lines: list[str]) -> RunHeader:
     """Return the values in the header of a .out file, which ends at the first wave period.
 
@@ -143,18 +151,18 @@ def _head(path: str | Path, lines: list[str]) -> RunHeader:
     """
     head: RunHeader = {"bodies": []}
     for k, line in enumerate(lines):
-        if line.lstrip().startswith("Wave period"):
+        if line.startswith("Wave period"):
             break
-        if match := re.search(rf"Gravity:\s+{_NUMBER}\s+Length scale:\s+{_NUMBER}", line):
+        if match := re.search(rf"Gravity: ?{_NUMBER} Length scale: ?{_NUMBER}", line):
             head["gravity"], head["length"] = (number_at(path, k + 1, g) for g in match.groups())
         elif "Water depth:" in line:
             text = (line.split("Water depth:")[1].split() or [""])[0]
             head["depth"] = np.inf if text.lower().startswith("inf") else _value(path, k, text)
-            if match := re.search(rf"Water density:\s+{_NUMBER}", line):
+            if match := re.search(rf"Water density: ?{_NUMBER}", line):
                 head["density"] = number_at(path, k + 1, match[1])
-        elif match := re.search(r"I/O File\w*:\s+(\S+)", line):
+        elif match := re.search(r"I/O File\w*: ?(\S+)", line):
             head["control"] = match[1]
-        elif "XBODY =" in line:
+        elif "XBODY=" in line:
             values = [_value(path, k, v) for v in re.findall(r"=\s*([-+\d.EeDd]+)", line)]
             if len(values) != 4:
                 raise FormatError(path, k + 1, "XBODY, YBODY, ZBODY and PHIBODY", line)
@@ -178,7 +186,7 @@ def _body_line(path: str | Path, k: int, lines: list[str], body: BodyHeader) -> 
         body["volumes"] = np.array(_values(path, k, line.split("VOLZ):")[1], 3))
     if "Center of Buoyancy (Xb,Yb,Zb):" in line:
         body["buoyancy"] = np.array(_values(path, k, line.split("Zb):")[1], 3))
-    if "Center of Gravity  (Xg,Yg,Zg):" in line:
+    if "Center of Gravity (Xg,Yg,Zg):" in line:
         text = line.split(":")[1]
         if len(numbers_of(path, k, text)) == 1 and "buoyancy" in body:
             # Version 6 prints only the height for a body that floats freely, and so upright.
@@ -187,7 +195,7 @@ def _body_line(path: str | Path, k: int, lines: list[str], body: BodyHeader) -> 
             body["gravity"] = np.array(_values(path, k, text, 3))
     if "Radii of gyration:" in line:
         body["radii"] = _square(path, k, lines, 3)
-    if match := re.search(r"external (mass|damping|stiffness) matrix:", line):
+    if match := re.search(r"external (mass|damping|stiffness) matrix:", line.lower()):
         body.setdefault("external", {})[match[1]] = _square(path, k + 1, lines, 6)
     if "C(3,3),C(3,4),C(3,5):" in line:
         body["stiffness"] = _restoring_matrix(path, k, lines)
@@ -210,7 +218,8 @@ def _restoring_matrix(path: str | Path, k: int, lines: list[str]) -> np.ndarray:
 
 
 def _square(path: str | Path, first: int, lines: list[str], size: int) -> np.ndarray:
-    """Return the square matrix that begins in the line with the index `first`."""
+    """Return the square matrix that begins in the line with the index `first`, or below blanks."""
+    first = next((k for k in range(first, len(lines)) if lines[k]), first)
     rows = [*lines[first : first + size], *[""] * size][:size]
     return np.array(
         [_values(path, k, row.split(":")[-1], size) for k, row in enumerate(rows, first)]
@@ -301,7 +310,7 @@ def _blocks(path: str | Path, lines: list[str]) -> list[_PeriodBlock]:
 
     As in a .1 file, the periods 0 and -1 stand for infinite and zero frequency.
     """
-    starts = [k for k, line in enumerate(lines) if line.lstrip().startswith("Wave period")]
+    starts = [k for k, line in enumerate(lines) if line.startswith("Wave period")]
     if not starts:
         raise FormatError(
             path,
@@ -452,7 +461,7 @@ def _values(path: str | Path, k: int, text: str, count: int) -> list[float]:
 WAMIT_OUTPUT = Format(
     name="WAMIT .out (formatted output)",
     recognises=lambda path, head: (
-        "WAMIT" in head_text(head) and "Period       Time" in head_text(head)
+        "WAMIT" in head_text(head) and bool(re.search(r"Period\s+Time", head_text(head)))
     ),
     read=read_wamit_out,
     describe=describe_hydro,

@@ -99,3 +99,15 @@ def test_the_raos_that_aqwa_printed(name):
     assert not hydro.contents.additional
     assert rao_errors(hydro).max() < 0.005  # forces have three digits
     assert rao_errors(replace(hydro, excitation=hydro.excitation.conj())).max() > 1
+
+
+@pytest.mark.parametrize("padding", ["", "      "])
+def test_titles_of_a_listing_may_have_any_blanks(tmp_path, padding):
+    mass = rigid_mass(VOLUME, [0, 0, -32], VOLUME * (1600 - 32**2) * np.eye(3))
+    printed = f"0 0 -32\n Global body and external mass matrix:\n{rows(mass)}"
+    printed += f"\n Global external stiffness matrix:\n\n{rows(np.diag([100.0, 0, 0, 0, 0, 0]))}"
+    path = cylinder(tmp_path, VOLUME, printed, spring=100.0)
+    put(path, re.sub(" *([:=])", rf"{padding}\1", path.read_text()))
+    hydro = read_hydro(path)
+    assert_right(hydro)
+    assert hydro.contents.additional["stiffness"][0, 0] == pytest.approx(100 * RHO)
