@@ -17,6 +17,7 @@ from fowtio.formats.openfast.input import row_tokens
 from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells, take
 from fowtio_model.mooring.network import PER_LINE, LineDynamics, MooringSystem
+from fowtio_model.mooring.system import mooring_state
 
 _RULE_WIDTH = 80
 _COUNT = re.compile(r"\s*(\d+)\s+N[A-Za-z]+\b")
@@ -93,6 +94,15 @@ def possible_system(path: Path) -> Iterator[None]:
         yield
     except ValueError as error:
         raise FormatError(path, expected="a possible mooring system", hint=str(error)) from None
+
+
+def static_problems(system: MooringSystem) -> list[str]:
+    """Return why the lines have no solution with the floater at rest, if they have none."""
+    try:
+        mooring_state(system, np.zeros(system.motions))
+    except ValueError as error:
+        return [str(error)]
+    return []
 
 
 def radial_system(path: Path, column: Mapping[str, np.ndarray], **fields: Any) -> MooringSystem:
@@ -172,11 +182,14 @@ def read_sections(
 def other_sections(path: Path, titles: Mapping[str, str]) -> tuple[tuple[int, str], ...]:
     """Return line number and title of each table with rows whose title is not among `titles`."""
     lines = [line.strip() for line in included_lines(path)]
+    # As in MoorDyn, all above the first known section is free text.
+    rules = ((i, line) for i, line in enumerate(lines, 1) if line.startswith("---"))
+    first = next((i for i, line in rules if section_name(line, titles)), 0)
     # A table is a title between dashes, followed by column names, units and at least one row.
     return tuple(
         (i, title.strip("- "))
         for i, (title, units, row) in enumerate(zip(lines, lines[2:], lines[3:], strict=False), 1)
-        if title.startswith("---") and not section_name(title, titles)
+        if i > first and title.startswith("---") and not section_name(title, titles)
         if units.startswith("(") and not row.startswith("---")
     )
 

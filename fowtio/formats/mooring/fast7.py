@@ -7,7 +7,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.format import Format
-from fowtio.formats.mooring.common import radial_system
+from fowtio.formats.mooring.common import radial_system, static_problems
 from fowtio.formats.openfast.input import InputTable, gives, read_input
 from fowtio_model.mooring.system import MooringSystem
 
@@ -55,9 +55,17 @@ def platform_mooring(
     )
 
 
+def _problems(table: InputTable) -> list[str]:
+    if not table.rows:
+        return []
+    depth = table.numbers("LDpthAnch").max()
+    return static_problems(platform_mooring(table, depth=depth, gravity=9.80665, density=1025.0))
+
+
 FAST7_PLATFORM = Format(
     name="FAST v7 platform file",
     recognises=gives("PtfmLdMod", "NumLines"),
     read=read_platform_lines,
     describe=lambda table: [("mooring lines", str(len(table)))],
+    problems=_problems,
 )

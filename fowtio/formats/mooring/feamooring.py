@@ -14,7 +14,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
-from fowtio.formats.mooring.common import radial_system
+from fowtio.formats.mooring.common import radial_system, static_problems
 from fowtio.formats.openfast.input import is_rule, tokens
 from fowtio.formats.recording import name_values, take
 from fowtio.formats.text import is_number, number, read_lines
@@ -113,6 +113,11 @@ def _describe(file: FeaMooringFile) -> list[tuple[str, str]]:
     return [("lines", f"{len(file.lines)}, {lengths} m long")]
 
 
+def _problems(file: FeaMooringFile) -> list[str]:
+    depth = max((line["LDpthAnch"] for line in file.lines), default=0.0)
+    return static_problems(feamooring_mooring(file, depth=depth, gravity=9.80665, density=1025.0))
+
+
 FEAMOORING = Format(
     name="FEAMooring input file",
     recognises=lambda path, head: any(
@@ -120,4 +125,5 @@ FEAMOORING = Format(
     ),
     read=read_feamooring,
     describe=_describe,
+    problems=_problems,
 )

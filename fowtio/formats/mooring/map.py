@@ -24,6 +24,7 @@ from fowtio.formats.mooring.common import (
     possible_system,
     row_text,
     rule,
+    static_problems,
 )
 from fowtio.formats.openfast.input import row_tokens, tokens
 from fowtio.formats.openfast.syntax import included_lines
@@ -352,17 +353,19 @@ def _describe(file: MooringFile) -> list[tuple[str, str]]:
 
 
 def _problems(file: MooringFile) -> list[str]:
-    """Return the error, if any, that prevents building a mooring system from the file."""
+    """Return the error, if any, that prevents solving the mooring system of the file."""
     heights = [(i, row[4]) for i, row in file.rows["nodes"]]  # Z: a number or "depth"
     stated = [(i, text) for i, text in heights if text.lower().lstrip("#") != "depth"]
     try:
         deepest = max((-_value(file.path, i, text) for i, text in stated), default=0.0)
-        if len(stated) < len(heights):
-            deepest += 1000.0  # the depth is the deck's; any that is deep enough will do
-        map_mooring(file, depth=deepest, gravity=9.80665, density=1025.0)  # only to validate
+        # The depth may be the deck's. Lines that fail in the shallowest water fail in any.
+        lacks_depth = len(stated) < len(heights)
+        depth = deepest + 1.0 if lacks_depth else deepest
+        system = map_mooring(file, depth=depth, gravity=9.80665, density=1025.0)
     except FormatError as error:
         return [str(error)]
-    return []
+    # That does not hold for the equilibrium of free points.
+    return [] if lacks_depth and system.points["connect"].size else static_problems(system)
 
 
 MAP = Format(

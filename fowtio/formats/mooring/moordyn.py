@@ -31,6 +31,7 @@ from fowtio.formats.mooring.common import (
     row_text,
     rule,
     section_name,
+    static_problems,
     with_names,
 )
 from fowtio.formats.mooring.moordyn_points import Points, attachment_kind, read_points
@@ -685,10 +686,9 @@ def _problems(file: MooringFile) -> list[str]:
         heights = [row[4] for _, row in file.rows["points"]]
         heights += [row[5] for _, row in file.rows.get("rods", []) if len(row) > 5]
         deepest = max((-number(z) for z in heights if is_number(z)), default=0)
-        moordyn_mooring(file, depth=deepest)  # built only to validate the file
+        return static_problems(moordyn_mooring(file, depth=deepest))
     except FormatError as error:
         return [str(error)]
-    return []
 
 
 MOORDYN = Format(

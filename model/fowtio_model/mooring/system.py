@@ -36,6 +36,7 @@ from fowtio_model.mooring.spans import Spans, cylinder_drag, solve_spans, span_g
 _MAX_POINT_STEPS = 400
 _ROUNDING = 1e-14  # of the largest tension; the force on a connect point cannot become smaller
 _CURVE_POINTS = 61
+_SPRING_TENSION = 2e7  # N; ten times a usual pretension, and below EA of any chain or rope in use
 _MAX_TURN = 0.5  # of a body in one step [rad]
 
 
@@ -694,9 +695,13 @@ def _check_converged(
 
 
 def _check_reach(system: MooringSystem, spans: Spans) -> None:
-    """Raise ValueError with the lines whose ends are more than twice their length apart."""
+    """Raise ValueError with the lines whose ends are more than twice their length apart.
+
+    Soft springs, as in a wave basin, may stretch further.
+    """
     x, z = spans.span
-    reaches = x * x + z * z <= 4 * system.length**2
+    is_spring = np.linalg.norm(spans.force, axis=-1).max(axis=-1) < _SPRING_TENSION
+    reaches = (x * x + z * z <= 4 * system.length**2) | is_spring
     if not reaches.all():
         first = np.unravel_index(np.argmin(reaches), reaches.shape)
         length = np.broadcast_to(system.length, reaches.shape)[first]
