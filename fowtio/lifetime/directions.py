@@ -205,14 +205,12 @@ def _turned(case: LoadCase, angle: float, of_deck: Current | None) -> LoadCase:
         return float(signed_angle(direction + angle))
 
     sea, *more_seas = (replace(sea, heading=plus(sea.heading)) for sea in case.seas)
-    if current := case.current or of_deck:
-        names = "sub_surface_heading", "near_surface_heading", "depth_independent_heading"
-        current = replace(current, **{name: plus(getattr(current, name)) for name in names})
+    current = case.current or of_deck
     return replace(
         case,
         sea=sea,
         more_seas=tuple(more_seas),
-        current=current,
+        current=current and current.turned(plus),
         wind_heading=plus(case.wind_heading),
     )
 

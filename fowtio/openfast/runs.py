@@ -705,6 +705,8 @@ def _description(run: Run, deck: Deck) -> str:
         options += f"wind field step {run.wind_field_step:g} s\n"
     if case.parked and run.unsteady_aerofoils:
         options += "unsteady aerofoils\n"
+    if deck.sea and not run.keeps_waves and (deck.sea.current or deck.sea.interaction):
+        options += "current as solved\n"
     if run.inflow_time:
         options += "continuous dynamic inflow\n"
     if run.event is not None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
@@ -14,6 +14,7 @@ from fowtio.formats.deck.seastate import DeckSea
 from fowtio.openfast.angles import wrapped_degrees
 from fowtio.study.design_physics import FIRST_TOWER_MODES, major_strips
 from fowtio_model.environment.airy import wavenumber
+from fowtio_model.environment.current import Current
 from fowtio_model.environment.sea import SeaState
 from fowtio_model.reuse import cached_property
 
@@ -52,6 +53,10 @@ class RunWaves:
         """
         values = {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
         values |= self._sea_state | self._grid
+        # The deck's table (CurrMod 3) stays as it is, and with the deck's waves its routine (2).
+        kept = (2, 3) if self.keeps_waves else (3,)
+        if self.case.current or self.deck_sea.input.integer("CurrMod", 0) not in kept:
+            values |= _current(self.case.current or self.deck_sea.current)
         # Regular waves (WaveMod 1) and a deck's wave files (5 to 7) keep their duration and seed.
         if self._wave_model not in "1567":
             values |= {"WaveTMax": f"{period:g}", "WaveSeed(1)": str(seed)}
@@ -139,7 +144,7 @@ def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
 
 
 def _sea_state(case: LoadCase, deck_sea: DeckSea) -> dict[str, str]:
-    """Values of the waves and the current of a load case."""
+    """Values of the waves of a load case."""
     sea = case.sea
     if case.more_seas or sea.kind not in _SPECTRA:
         what = "several seas at a time" if case.more_seas else f"a {sea.kind} spectrum"
@@ -157,15 +162,37 @@ def _sea_state(case: LoadCase, deck_sea: DeckSea) -> dict[str, str]:
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
         values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
-    if case.current is not None:
-        current = case.current
-        values |= {"CurrMod": "1", "CurrNSRef": f"{current.near_surface_depth:g}"}
-        for speed_name, heading_name, speed, heading in (
-            ("CurrSSV0", "CurrSSDir", current.sub_surface, current.sub_surface_heading),
-            ("CurrNSV0", "CurrNSDir", current.near_surface, current.near_surface_heading),
-            ("CurrDIV", "CurrDIDir", current.depth_independent, current.depth_independent_heading),
-        ):
-            values |= {speed_name: f"{speed:g}", heading_name: f"{wrapped_degrees(heading):g}"}
+    # A current changes the amplitudes (WvCrntMod 2) only of the deck's own sea, as in fowtio.
+    # SeaState refuses even the Doppler shift (1) in a short-crested sea.
+    if sea.on_current is None:
+        has_shift = deck_sea.interaction and sea.spreading is None
+        values["WvCrntMod"] = "1" if has_shift else "0"
+    return values
+
+
+def _current(current: Current | None) -> dict[str, str]:
+    """Values of a current, in the form that SeaState accepts with any waves.
+
+    SeaState refuses negative speeds. It takes the direction DEFAULT from the waves, and refuses it
+    in still water. Before OpenFAST 5.0.1, CurrNSRef must be positive even if that part is at rest.
+    """
+    if current is None or current.still:
+        return {"CurrMod": "0"}
+    if current.table:
+        raise ModelError(
+            "OpenFAST takes a tabulated current only from the deck (CurrMod 3, CurrFile); give the"
+            " load case no current of its own"
+        )
+    if current.near_surface_depth <= 0:
+        current = replace(current, near_surface=0.0, near_surface_depth=Current.near_surface_depth)
+    values = {"CurrMod": "1", "CurrNSRef": f"{current.near_surface_depth:g}"}
+    for speed_name, heading_name, speed, heading in (
+        ("CurrSSV0", "CurrSSDir", current.sub_surface, current.sub_surface_heading),
+        ("CurrNSV0", "CurrNSDir", current.near_surface, current.near_surface_heading),
+        ("CurrDIV", "CurrDIDir", current.depth_independent, current.depth_independent_heading),
+    ):
+        towards = heading + np.pi if speed < 0 else heading
+        values |= {speed_name: f"{abs(speed):g}", heading_name: f"{wrapped_degrees(towards):g}"}
     return values
 
 

@@ -16,8 +16,6 @@ from fowtio_model.describe import brief_repr
 from fowtio_model.environment.current import Current
 from fowtio_model.mooring.network import MooringSystem
 
-_CURRENT_HEADINGS = ("sub_surface_heading", "near_surface_heading", "depth_independent_heading")
-
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Floater:
@@ -59,9 +57,7 @@ class Floater:
         # Waves, current and wind are rotated into the axes of the floater.
         sea, *more_seas = (replace(sea, heading=self.turned(sea.heading)) for sea in case.seas)
         current: Current | None = case.current or self.model.current
-        if current is not None:
-            headings = {name: self.turned(getattr(current, name)) for name in _CURRENT_HEADINGS}
-            current = replace(current, **headings)
+        current = current and current.turned(self.turned)
         heading = self.turned(case.wind_heading)
         return replace(
             case, sea=sea, more_seas=tuple(more_seas), current=current, wind_heading=heading

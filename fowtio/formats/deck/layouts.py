@@ -49,7 +49,7 @@ WaveTMax? WaveDT? WaveHs? WaveTp? WavePkShp? WvLowCOff? WvHiCOff? WaveDir? WaveD
 WaveDirSpread? WaveNDir? WaveDirRange? WaveSeed(1)? WaveSeed(2)? WaveNDAmp? GHWvFile=WvKinFile?
 NWaveElev? WaveElevxi? WaveElevyi? WvMnDrift? WvDiffQTF? WvSumQTF? WvLowCOffD? WvHiCOffD?
 WvLowCOffS? WvHiCOffS? ConstWaveMod? CrestHmax? CrestTime? CrestXi? CrestYi? CurrMod? CurrSSV0?
-CurrSSDir? CurrNSRef? CurrNSV0? CurrNSDir? CurrDIV? CurrDIDir?
+CurrSSDir? CurrNSRef? CurrNSV0? CurrNSDir? CurrDIV? CurrDIDir? CurrFile?
 """
 SEASTATE_FILE = f"Echo {_WAVES} MCFD?"
 HYDRODYN_FILE = f"""

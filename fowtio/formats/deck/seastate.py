@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.errors import Problem
+from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.layouts import SEASTATE_FILE
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input
@@ -208,8 +208,11 @@ def _heading(deck: InputFile) -> float:
 
 
 def _current(deck: InputFile) -> Current | None:
-    """Return the standard current profile (CurrMod 1), None for others."""
-    if deck.integer("CurrMod", 0) != 1:
+    """Return the standard (CurrMod 1) or the tabulated (3) current profile, None for others."""
+    model = deck.integer("CurrMod", 0)
+    if model == 3:
+        return _tabulated_current(deck.file("CurrFile"))
+    if model != 1:
         return None
     default = _heading(deck) if deck.text("WaveMod") != "0" else 0.0  # as SeaState resets WaveDir
     current = Current(
@@ -224,6 +227,19 @@ def _current(deck: InputFile) -> Current | None:
     if current.near_surface and current.near_surface_depth <= 0:
         raise deck.error("CurrNSRef", "a depth above zero")
     return None if current.still else current
+
+
+def _tabulated_current(path: Path) -> Current:
+    """Return the current of rows of height [m] and velocities along x and y [m/s].
+
+    Source of the format: OpenFAST's pull request 3390, for version 5.1.
+    """
+    rows = read_wave_rows(path, 3)
+    heights = rows[:, 0]
+    if not len(rows) or heights[0] > 0 or np.any(np.diff(heights) >= 0):
+        found = " ".join(f"{height:g}" for height in heights) or "no row"
+        raise FormatError(path, None, "heights that descend from still water, as in 0, -10", found)
+    return Current(table=tuple((z, u, v) for z, u, v in rows.tolist()))
 
 
 def _spreading(deck: InputFile) -> dict[str, float]:

@@ -209,10 +209,7 @@ def _turned_case(case: LoadCase, yaw: float) -> LoadCase:
 
 
 def _turned_current(current: Current | None, yaw: float) -> Current | None:
-    if current is None:
-        return None
-    headings = {n: _turned(v, yaw) for n, v in vars(current).items() if n.endswith("_heading")}
-    return replace(current, **headings)
+    return current and current.turned(lambda heading: _turned(heading, yaw))
 
 
 def _alerts(result: LoadCaseResult) -> list[Alert]:

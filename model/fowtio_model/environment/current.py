@@ -5,7 +5,8 @@ Theory: docs/theory/floater.md#hull
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -18,7 +19,7 @@ from fowtio_model.names import explains_mistakes
 @explains_mistakes()
 @dataclass(frozen=True, kw_only=True)
 class Current:
-    """Sub-surface, near-surface and depth-independent parts of a steady current.
+    """Sub-surface, near-surface, depth-independent and tabulated parts of a steady current.
 
     Attributes
     ----------
@@ -31,6 +32,10 @@ class Current:
         Depth at which the near-surface part ends [m].
     depth : float
         Water depth [m].
+    table : tuple of (z, u, v)
+        Velocities [m/s] at descending heights [m]. They are linear in between, and constant beyond.
+    table_heading : float
+        Direction of the velocity u of the table [rad].
     """
 
     sub_surface: float = 0.0
@@ -41,16 +46,30 @@ class Current:
     depth_independent: float = 0.0
     depth_independent_heading: float = 0.0
     depth: float = np.inf
+    # The text of a current identifies stored runs of OpenFAST, which take no table from fowtio.
+    table: tuple[tuple[float, float, float], ...] = field(default=(), repr=False)
+    table_heading: float = field(default=0.0, repr=False)
 
     @property
     def still(self) -> bool:
         """Whether there is no current."""
-        return self.sub_surface == self.near_surface == self.depth_independent == 0.0
+        speeds = self.sub_surface, self.near_surface, self.depth_independent
+        return not any(speeds) and not any(u or v for _, u, v in self.table)
 
     @property
     def surface_speed(self) -> float:
         """The speed of all parts together at still water [m/s]."""
         return float(np.linalg.norm(current_velocity(self, 0.0)))
+
+    def turned(self, new_heading: Callable[[float], float]) -> Current:
+        """Return the current with a function applied to the direction [rad] of each part."""
+        return replace(
+            self,
+            sub_surface_heading=new_heading(self.sub_surface_heading),
+            near_surface_heading=new_heading(self.near_surface_heading),
+            depth_independent_heading=new_heading(self.depth_independent_heading),
+            table_heading=new_heading(self.table_heading) if self.table else 0.0,
+        )
 
 
 def current_velocity(current: Current, z: ArrayLike) -> NDArray:
@@ -61,14 +80,14 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
     Parameters
     ----------
     current : Current
-        The speeds and headings of its three parts.
+        The speeds and headings of its parts.
     z : (...) array
         Heights [m]. The velocity is zero above still water.
 
     Returns
     -------
     (..., 3) array
-        Sum of the three parts [m/s].
+        Sum of the parts [m/s].
     """
     z = np.asarray(z, dtype=float)
 
@@ -78,11 +97,16 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
 
     uniform = np.ones_like(z)
     power_law = uniform if np.isinf(current.depth) else ramp(current.depth) ** (1 / 7)
-    parts = (
+    linear = ramp(current.near_surface_depth) if current.near_surface_depth > 0 else 0.0 * z
+    parts = [
         (current.sub_surface * power_law, current.sub_surface_heading),
-        (current.near_surface * ramp(current.near_surface_depth), current.near_surface_heading),
+        (current.near_surface * linear, current.near_surface_heading),
         (current.depth_independent * uniform, current.depth_independent_heading),
-    )
+    ]
+    if current.table:
+        heights, along, across = np.transpose(current.table[::-1])
+        parts.append((np.interp(z, heights, along), current.table_heading))
+        parts.append((np.interp(z, heights, across), current.table_heading + np.pi / 2))
     wet = z <= 0
     velocity = np.zeros((*z.shape, 3))
     for speed, heading in parts:

@@ -84,9 +84,10 @@ rows:
 
 # Current
 - not_modelled: CurrMod
-  when: x > 1
+  when: x not in (0, 1, 3)
   text: The current of a user routine is missing, with its mean drag and damping.
 - used: CurrMod
 - used: CurrSSV0 CurrSSDir CurrNSRef CurrNSV0 CurrNSDir CurrDIV CurrDIDir
   when: CurrMod == 1
+- {used: CurrFile, when: CurrMod == 3}
 - {used: WvCrntMod, text: It changes the kinematics at the members and the spectrum of the deck.}
