@@ -138,11 +138,14 @@ def _discon(file: InputFile, *, is_current: bool) -> Discon:
         source=str(file.path),
     )
     name = file.text("PerfFileName", "")
+    # Files in which the shutdown is off may have any placeholder as its speed.
+    has_limit = file.integer("SD_Mode", 0) and file.integer("SD_EnableGenSpeed", 0)
+    shutdown_speed = file.number("SD_MaxGenSpd", 0.0) / gear_ratio if has_limit else 0.0
     return Discon(
         path=file.path,
         controller=controller,
         performance_file=find_file_or_beside(file.path.parent, name),
-        shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / gear_ratio or None,  # 0 means no limit
+        shutdown_speed=shutdown_speed or None,
     )
 
 

@@ -23,7 +23,8 @@ def read(folder, **changes):
 
 
 def test_values_hold_on_the_slow_shaft(tmp_path):
-    found = read(tmp_path, SD_MaxGenSpd="147.48")
+    assert read(tmp_path, SD_Mode="0", SD_MaxGenSpd="10").shutdown_speed is None
+    found = read(tmp_path, SD_Mode="1", SD_EnableGenSpeed="1", SD_MaxGenSpd="147.48")
     assert found.shutdown_speed * RATIO == pytest.approx(147.48)
     control = found.controller
     pitch, torque = control.pitch, control.torque

@@ -194,6 +194,7 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
     if tower.integer("NTwCMass", 0):
         points = tower.table(count="NTwCMass", columns="TwCMassHtFract TwCMass")
         point_station, point_mass = points.numbers("TwCMassHtFract"), points.numbers("TwCMass")
+        point_station = _within_elements(point_station, deck)
     groups = ("TwFAM1Sh", "TwFAM2Sh", "TwSSM1Sh", "TwSSM2Sh")
     return Tower(
         base_height=deck.number("TowerBsHt"),
@@ -213,6 +214,21 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
         point_station=point_station,
         point_mass=point_mass,
     )
+
+
+def _within_elements(station: np.ndarray, deck: InputFile) -> np.ndarray:
+    """Return fractions of the tower's height (n,), just inside the elements that ElastoDyn takes.
+
+    It takes the first element whose top is not below a point mass. On a boundary, the rounding of
+    its sums decides. These are the sums of OpenFAST 5.0 in single precision, its usual build.
+    """
+    count = _node_count(deck, "TwrNodes")
+    length = np.float32(deck.number("TowerHt")) - np.float32(deck.number("TowerBsHt"))
+    step = length / count
+    nodes = np.cumsum([step / 2, *[step] * (count - 1)])
+    tops = nodes / length + step / 2 / length
+    element = np.searchsorted(tops[:-1], station.astype(np.float32))
+    return station.clip((element + 1e-9) / count, (element + 1 - 1e-9) / count)
 
 
 def _mode_shape(file: InputFile, group: str, notes: list[Problem]) -> np.ndarray:

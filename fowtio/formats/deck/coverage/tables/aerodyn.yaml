@@ -144,6 +144,11 @@ rows:
   also: true
   text: The drag of the nacelle is missing, which is small beside the thrust.
 - used: NacelleDrag
+- not_modelled: GSPotent GSShadow GSAero
+  neutral: 0
+  text: The support structure beside the tower has no drag, and does not disturb the wind.
+- not_modelled: NumGSJoints NumGSMembers
+  of: GSPotent GSShadow GSAero
 - not_modelled: TFinAero
   neutral: false
   text: The aerodynamic load on this part is missing, which matters most for a parked turbine.

@@ -30,6 +30,13 @@ rows:
 - used: NBody NBodyMod PotFile WAMITFile WAMITULEN PtfmRef{x,y,z}t PtfmRefztRot PtfmVol0 PtfmCOB{x,y}t
   when: PotMod or HasWAMIT
   part: potential flow
+- not_modelled: FKMod
+  when: PotMod
+  neutral: 0
+  part: potential flow
+  text: The Froude-Krylov and hydrostatic loads are linear, and need the .3 and .hst files.
+- not_modelled: GeoFile
+  of: FKMod
 - not_modelled: ExctnMod
   when: PotMod and Linearize and x == 0
   part: excitation

@@ -69,8 +69,8 @@ rows:
   text: The drag and added mass of the body are missing from the loads on the platform.
 - not_modelled: Mass
   table: bodies
-  when: on_floater and x > 0.01 * PtfmMass
-  text: fowtio includes the inertia of the body. OpenFAST 5.0 applies only its weight.
+  when: on_floater and x > 0.01 * PtfmMass and not inertialF
+  text: fowtio includes the inertia of the body. Without inertialF, OpenFAST applies only its weight.
 - used: Mass CG I Volume
   table: bodies
   when: on_floater
@@ -104,7 +104,8 @@ rows:
   table: rod types
   of: RodType
 - not_modelled: FailureID
-  text: The lines remain intact, so offset and tensions after the failure are missing.
+  text: The lines remain intact, so offset and tensions after the failure are missing. To break a
+    line, run fowtio simulate --fail-line.
 - not_modelled: FailTime FailTen *
   table: failure
   of: FailureID
@@ -140,8 +141,10 @@ rows:
   text: The seabed is stiff, so the lines do not sink in.
 - no_effect: kBot kb cBot cb
   text: Parameter of the contact with a seabed that is practically rigid.
-- no_effect: dtM tScheme CFL dtIC TmaxIC CdScaleIC ICDfac threshIC ICgenDynamic fileIC dtWave inertialF
+- no_effect: dtM tScheme CFL dtIC TmaxIC CdScaleIC ICDfac threshIC ICgenDynamic fileIC dtWave
     inertialF_rampT
   text: Option of the time integration or of the initial condition.
+- no_effect: inertialF
+  text: fowtio always includes the inertia of a coupled body, as OpenFAST does with 1 or 2.
 - no_effect: Echo writeLog dtOut OutSwitch WriteUnits disableOutput disableOutTime
   text: Output option.

@@ -107,7 +107,10 @@ rows:
   of: CC_Mode
 - not_modelled: StC_{Group_N,GroupIndex,Z_K,Z_C}
   of: StC_Mode
-- not_modelled: SD_{TimeActivate,MaxPit,MaxYawError,MaxGenSpd,Time,Method} SD_Stage{_N,Time,Pitch}
-    SD_Enable{Pitch,YawError,GenSpeed,Time} SD_{,Pitch,YawError,GenSpd}CornerFreq
+- used: SD_MaxGenSpd SD_EnableGenSpeed
+  optional: true
+  text: It gives the limit of the rotor speed, if SD_Mode and SD_EnableGenSpeed are on.
+- not_modelled: SD_{TimeActivate,MaxPit,MaxYawError,Time,Method} SD_Stage{_N,Time,Pitch}
+    SD_Enable{Pitch,YawError,Time} SD_{,Pitch,YawError,GenSpd}CornerFreq
     SD_Max{Torque,Pitch}Rate
   of: SD_Mode
