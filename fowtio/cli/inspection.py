@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from fowtio.alerts import with_count
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.format import Inspection, head_text, read_head, span
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
 from fowtio.formats.metocean.record import METOCEAN
+from fowtio.formats.openfast.fast7 import FAST7_LIN, read_records
+from fowtio.formats.openfast.input import OPENFAST_INPUT
+from fowtio.formats.openfast.linearisation import OPENFAST_LIN
 from fowtio.formats.registry import FORMATS, inspect
 from fowtio.formats.text import read_lines
 from fowtio.report.document import Bullets, Document, Rows
@@ -28,6 +32,8 @@ def inspection_document(path: Path, **options: Any) -> Document:
         inspection = Inspection(path=path, format=format_name, rows=tuple(check(path)), problems=())
     else:
         inspection = inspect(path, **options)
+    if inspection.format in (OPENFAST_LIN.name, FAST7_LIN.name):
+        inspection = replace(inspection, problems=(*inspection.problems, *_in_a_study(path)))
 
     # In the data, a label that occurs in several rows gets the list of their texts.
     texts: dict[str, list[str]] = {}
@@ -36,6 +42,8 @@ def inspection_document(path: Path, **options: Any) -> Document:
     values = {label: group[0] if len(group) == 1 else group for label, group in texts.items()}
     problems = Bullets(with_count(len(inspection.problems), "problem"), inspection.problems)
     all_clear = None if "warning" in texts else "no problems"
+    if inspection.format == OPENFAST_INPUT.name:
+        all_clear = "Only the syntax is checked. To find problems, check the deck or the study."
     return Document(
         summary=[
             Rows(str(path), [("format", inspection.format), *inspection.rows]),
@@ -49,6 +57,25 @@ def inspection_document(path: Path, **options: Any) -> Document:
             "units": {},
         },
     )
+
+
+def _in_a_study(path: Path) -> list[str]:
+    """Return why a study would refuse a linearisation file, if it would."""
+    from fowtio.study.study_file import LinearisationEntry
+    from fowtio.study.turbine.lin_files import LinFiles
+
+    speed = read_records(path)[0].wind_speed or 0.0
+    files = LinFiles(LinearisationEntry(wind_speed=speed, files=(path,)))
+    try:
+        _ = files.records
+    except FowtioError as error:
+        return [f"a study cannot use it: {error}"]
+    if files.lacks_wind_loads:
+        return [
+            "it lacks the wind loads on the platform, because surge or pitch is locked; a study"
+            " then needs EDFile and AeroFile"
+        ]
+    return []
 
 
 def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:

@@ -323,10 +323,15 @@ def _describe(deck: HydroDyn) -> list[tuple[str, str]]:
     ]
 
 
+def _problems(deck: HydroDyn) -> list[str]:
+    missing = (deck.missing_file(*suffixes) for suffixes in ([".1"], [".hst"], [".3", ".2"]))
+    return [*map(str, deck.input.notes), *(str(error) for error in missing if error)]
+
+
 HYDRODYN = Format(
     name="HydroDyn input file",
     recognises=gives("NAxCoef", "NMembers"),
     read=read_hydrodyn,
     describe=_describe,
-    problems=lambda deck: [str(note) for note in deck.input.notes],
+    problems=_problems,
 )
