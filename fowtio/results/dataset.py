@@ -158,6 +158,11 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
         values = [getattr(case.sea, name) for case in cases]
         return variable("case", [np.nan if v is None else v for v in values], text, unit)
 
+    kinds = ["regular" if case.sea.regular else case.sea.kind for case in cases]
+    periods = [
+        2 / sum(sea.band) if sea.band and sea.regular else sea.peak_period or np.nan
+        for sea in (case.sea for case in cases)
+    ]
     turbulence = [str(case.turbulence or "none") for case in cases]
     waves = _PER_HERTZ * _padded([e.wave_spectrum for e in excitations])
     wind = _PER_HERTZ * _padded([e.wind_spectrum for e in excitations])
@@ -172,9 +177,9 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
             "case", [case.wind_speed for case in cases], "mean wind", "m/s"
         ),
         "case_turbulence": variable("case", turbulence, "turbulence class or intensity"),
-        "sea_kind": sea_variable("kind", "wave spectrum"),
+        "sea_kind": variable("case", kinds, "wave spectrum, or regular wave"),
         "significant_height": sea_variable("significant_height", "significant wave height", "m"),
-        "wave_peak_period": sea_variable("peak_period", "peak period of the waves", "s"),
+        "wave_peak_period": variable("case", periods, "peak period of the waves", "s"),
         "sea_heading": sea_variable("heading", "mean direction of wave propagation", "rad"),
         "wave_psd": variable(
             "case heading frequency", waves, "wave spectrum of each heading", "m2/Hz"

@@ -306,11 +306,11 @@ def with_omitted_physics_alert(results: StudyResults) -> StudyResults:
     return replace(results, alerts=tuple(by_severity([*others, *too_low])))
 
 
-def write_study_netcdf(results: StudyResults, path: Path) -> None:
-    """Write `to_xarray` as results.nc, with the arrays of one load case in memory at a time."""
+def write_study_netcdf(results: StudyResults, path: Path, **attributes: str) -> None:
+    """Write `to_xarray` with further `attributes`, and with one load case in memory at a time."""
     loads = results.case_results
     outline = study_dataset(results, loads, results.alerts, outline=True)
-    outline = outline.assign_attrs(results._further_attributes())
+    outline = outline.assign_attrs(results._further_attributes() | attributes)
     write_netcdf(path, outline, response_rows(outline, loads))
 
 

@@ -22,6 +22,7 @@ from fowtio_model.names import suggestion
 MOTIONS = tuple(f"Ptfm{dof.title()}" for dof in PLATFORM_DOFS)
 _ROUNDING = 1e-6  # relative; a typed period at the end of the solved range is within it
 _SAME_PERIOD = 1e-5  # relative; files have seven digits
+_MERGED = 1.1e-3  # relative; readers of .4 files may match periods within 0.1 %
 _MISSED = 0.1  # of the peak of an RAO; a larger error between the user's periods gives a note
 _TURNED = np.radians(2.0)  # a mean yaw that moves 3.5 % of the surge into sway
 
@@ -69,7 +70,7 @@ class RaoTable:
     path : Path
         The results file.
     study, source : str
-        The name of the study, and a sentence on what made the results.
+        The name of the study with any variant, and a sentence on what made the results.
     point : (3,) array or None
         The point whose translations are PtfmSurge, PtfmSway and PtfmHeave [m]; None if unknown.
     periods : (periods,) array
@@ -120,7 +121,8 @@ def rao_table(
     point : (3,) array, optional
         ElastoDyn's reference point [m], for a file that does not state it.
     motions_only : bool
-        The channels are those of the `MOTIONS` that are not locked.
+        The channels are those of the `MOTIONS` that are not locked, and the default periods
+        differ by more than 0.1 %.
 
     Raises
     ------
@@ -141,6 +143,7 @@ def rao_table(
 
     if periods is None:
         omega = _default_frequencies(path, data, solved)
+        omega = _apart(omega) if motions_only else omega
     else:
         omega = _given_frequencies(path, periods, solved)
     cases = tuple(
@@ -159,7 +162,7 @@ def rao_table(
         notes += _missed_peak(data, solved, omega)
     return RaoTable(
         path=path,
-        study=Path(str(data.attrs.get("study", "none"))).stem,
+        study=f"{Path(str(data.attrs.get('study'))).stem} {data.attrs.get('variant', '')}".strip(),
         source=_source(data),
         point=_reference_point(path, data, point),
         periods=2 * np.pi / omega[::-1],
@@ -218,6 +221,15 @@ def _default_frequencies(path: Path, data: xr.Dataset, solved: Sequence[SolvedRa
     return omega
 
 
+def _apart(omega: np.ndarray) -> np.ndarray:
+    """Return ascending frequencies without those that other programs take for their neighbour."""
+    kept = [omega[0]]
+    for value in omega[1:]:
+        if value > (1 + _MERGED) * kept[-1]:
+            kept.append(value)
+    return np.array(kept)
+
+
 def _given_frequencies(path: Path, periods: ArrayLike, solved: Sequence[SolvedRaos]) -> np.ndarray:
     """Return the ascending frequencies [rad/s] of the user's periods [s]."""
     low, high = _solved_range(solved)
@@ -272,6 +284,9 @@ def _doubts(row: xr.Dataset) -> Iterator[str]:
 def _conditions(row: xr.Dataset) -> str:
     """Return the wind and the sea of a load case in words."""
     wind = f"wind {row['case_wind_speed'].item():g} m/s, turbulence {row['case_turbulence'].item()}"
+    if row["sea_kind"].item() == "regular":
+        height = row["significant_height"].item() / np.sqrt(2)  # of the same variance
+        return f"{wind}, regular wave, H {height:g} m, T {row['wave_peak_period'].item():g} s"
     sea = [f"sea {row['sea_kind'].item()}"]
     for label, name, unit in (("Hs", "significant_height", "m"), ("Tp", "wave_peak_period", "s")):
         if np.isfinite(value := row[name].item()):
@@ -285,8 +300,9 @@ def _source(data: xr.Dataset) -> str:
     time, _, _ = str(facts.get("history", "")).partition(" ")
     changes = json.loads(facts.get("provenance", "{}")).get("changes", {})
     changed = "".join(f" with {name} = {value}," for name, value in changes.items())
+    variant = f" variant {facts['variant']}" if "variant" in facts else ""
     return (
-        f"{facts['source']}, study {facts.get('study')} ({facts.get('title')}),{changed}"
+        f"{facts['source']}, study {facts.get('study')} ({facts.get('title')}),{variant}{changed}"
         f" deck {facts.get('deck')}, solved {time}, water depth {facts['water_depth']:g} m"
     )
 

@@ -47,13 +47,13 @@ def with_variants(document: Document, results: StudyResults) -> Document:
     definitions = _definitions(results)
     warnings = Bullets("Errors and warnings of the variants alone", _own_alerts(results))
     files = {
-        f"variants/{safe_name(name)}/results.nc": partial(write_study_netcdf, variant)
+        f"variants/{safe_name(name)}/results.nc": partial(write_study_netcdf, variant, variant=name)
         for name, variant in solved.items()
     }
     section = Section("Variants", [definitions, overall, warnings], fold=by_case)
     return replace(
         document,
-        summary=[*document.summary, overall, warnings],
+        summary=[*document.summary, replace(overall, whole=True), warnings],
         sections=[section, *document.sections],
         sheets=[*document.sheets, ("Variants", [definitions, overall, *by_case])],
         attachments={**document.attachments, **files},

@@ -191,3 +191,19 @@ def test_the_command_gives_the_table_of_python(study, cli, tmp_path):
     for name, item in inputs.items():
         assert item["slopes"] | {"step": item["step"]} == pytest.approx(table.loc[name].to_dict())
     assert 'id="sensitivities"' in (tmp_path / "out" / "report.html").read_text()
+
+
+@pytest.mark.extended
+def test_six_variants_in_a_regular_wave_are_shown_whole_and_exported_by_name(study, cli, tmp_path):
+    rows = "\n".join(f"heavy{k} NacMass - 1.0{k}" for k in range(1, 7))
+    path = study("six", rows)
+    path.write_text(path.read_text().replace(CALM, "Name Spectrum Hs Tp\nsea regular 2 10"))
+    found = cli("run", path, "--no-figures", "-o", tmp_path / "out")
+    assert "Tower-base moment, DEL" in found.out.partition("Key figures of the variants")[2]
+
+    fowtio.convert(tmp_path / "out/variants/heavy3/results.nc", tmp_path / "raos.yml")
+    text = (tmp_path / "raos.yml").read_text()
+    assert '- Name: "a heavy3 type"' in text
+    assert "regular wave, H 2 m, T 10 s" in text
+    periods = np.array(re.findall(r"- \[([^,]+),", text), dtype=float)
+    assert np.all(periods[1:] > 1.001 * periods[:-1])
