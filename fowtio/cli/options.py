@@ -18,6 +18,7 @@ from fowtio.report.serialise import to_json
 from fowtio.report.terminal import print_document, progress_line
 
 EXIT_INPUT, EXIT_CHECK, EXIT_INTERRUPTED, EXIT_TERMINATED = 1, 3, 130, 143
+_LONGEST_RANGE = 10_000
 # The address of a cluster is private, and the others change no file.
 _OF_PRESENTATION = ("json", "details", "quiet", "verbose", "with_inputs", "jobs", "dask")
 
@@ -74,6 +75,11 @@ def number_list(text: str | None) -> list[float]:
             raise typer.BadParameter(
                 f"{part!r} is neither a number nor a range FIRST:LAST:STEP"
                 " whose steps lead from FIRST towards LAST"
+            )
+        if count > _LONGEST_RANGE:
+            raise typer.BadParameter(
+                f"{part!r} has {count:,} values, but at most {_LONGEST_RANGE:,} are allowed;"
+                " use a larger step"
             )
         values += [round(first + k * step, 9) for k in range(count)]
     return values

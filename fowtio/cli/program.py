@@ -31,7 +31,7 @@ JOBS = {
 }
 _RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise")
 _LESS_MEMORY = {
-    "run": "use fewer frequencies (NFreq), or split the load cases among several studies",
+    "run": "use fewer frequencies (NFreq), POINTS or VARIANTS, or split the study",
     "simulate": "use a shorter --duration or record of waves, or a longer --step",
     "validate": "use shorter reference records, or fewer load cases",
     "loads": "use fewer --jobs, or fewer frequencies (NFreq)",
@@ -158,12 +158,16 @@ def _after_interruption(arguments: list[str]) -> str:
 
 @contextmanager
 def _cleaning_up_on_termination() -> Iterator[None]:
-    """Let SIGTERM remove temporary files, as an interruption does."""
+    """Let SIGTERM and a closed terminal remove temporary files, as an interruption does."""
     if threading.current_thread() is not threading.main_thread():
         yield  # other threads cannot receive signals
         return
-    before = signal.signal(signal.SIGTERM, lambda *_: sys.exit(EXIT_TERMINATED))
+    signals = [signal.SIGTERM]
+    if sys.platform != "win32" and signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # by nohup
+        signals.append(signal.SIGHUP)
+    before = {name: signal.signal(name, lambda *_: sys.exit(EXIT_TERMINATED)) for name in signals}
     try:
         yield
     finally:
-        signal.signal(signal.SIGTERM, before)
+        for name, handler in before.items():
+            signal.signal(name, handler)

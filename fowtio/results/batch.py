@@ -7,9 +7,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.alerts import has_errors
+from fowtio.alerts import has_errors, with_count
 from fowtio.analysis.analyse import analyse
-from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import path_inside, safe_name
 from fowtio.capacity import require_capacity
 from fowtio.errors import CaseError, FowtioError, ModelError, Problem
@@ -27,7 +26,7 @@ from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
 from fowtio.results.report.sensitivities import with_sensitivities
 from fowtio.results.sensitivities import Sensitivities, ranked_inputs
-from fowtio.results.study_results import StudyResults, build, solve_study
+from fowtio.results.study_results import StudyModel, StudyResults, build, solve_study
 from fowtio.scratch import ArrayStore
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study, load
@@ -36,6 +35,8 @@ from fowtio.study.study_file import Study, load
 _BYTES_PER_POINT = 1e6
 _BYTES_PER_CASE = 2e5
 _BYTES_PER_DRAWN_CASE = 1e6
+_BYTES_PER_RAO = 200  # of one channel at one frequency, while its load case is solved
+_STANDARD_CHANNELS, _POINT_CHANNELS = 30, 10
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -118,7 +119,7 @@ def _run(study: Study, folder: Path, options: RunOptions) -> Document:
         document = farm_document(results, "report")
     else:
         model = build(study.with_needed_linearisations())
-        _check_study_size(model.cases, options.figures)
+        _check_study_size(model, len({c.variant for c in study.variants}), options.figures)
         results = solve_study(model, ArrayStore())
         document = run_document(results, sheets=options.sheets)
         if options.sensitivities and results.case_results:
@@ -153,13 +154,23 @@ def _sensitivities(results: StudyResults) -> Sensitivities:
     return ranked_inputs(model, results.cases, settings, governing_figures(linear))
 
 
-def _check_study_size(cases: Sequence[LoadCase], figures: bool) -> None:
-    """Raise ModelError if the memory cannot hold the tables and any figures of the load cases."""
-    points = len({case.operation for case in cases})
-    per_case = _BYTES_PER_DRAWN_CASE if figures else _BYTES_PER_CASE
+def _check_study_size(model: StudyModel, variants: int, figures: bool) -> None:
+    """Raise ModelError if the memory cannot hold one load case, or the results of all."""
+    cases, settings, points = model.cases, model.settings, len(model.options.extras.points)
+    frequencies = len(settings.frequencies or ()) or settings.frequency_count
     require_capacity(
-        f"a run of {len(cases)} load cases",
-        memory=points * _BYTES_PER_POINT + len(cases) * per_case,
+        f"a load case with {frequencies} frequencies and {with_count(points, 'point')}",
+        memory=_BYTES_PER_RAO * frequencies * (_STANDARD_CHANNELS + _POINT_CHANNELS * points),
+        remedy=lambda _: "Use fewer frequencies (NFreq), or fewer rows in the table POINTS.",
+    )
+
+    operating_points = len({case.operation for case in cases})
+    per_design = operating_points * _BYTES_PER_POINT + len(cases) * _BYTES_PER_CASE
+    drawn = len(cases) * (_BYTES_PER_DRAWN_CASE - _BYTES_PER_CASE) if figures else 0.0
+    of_variants = f" and {with_count(variants, 'variant')}" if variants else ""
+    require_capacity(
+        f"a run of {len(cases)} load cases{of_variants}",
+        memory=(1 + variants) * per_design + drawn,
         remedy=lambda fraction: (
             f"Split the study into parts of at most {max(int(fraction * len(cases)), 1)} load"
             " cases, or use fowtio loads, which keeps only their statistics."

@@ -206,14 +206,17 @@ def test_writers_into_one_folder_do_not_mix(tmp_path):
 
 
 @pytest.mark.extended
-def test_termination_leaves_nothing(cli, trial, monkeypatch):
-    """SIGTERM while the workbook is written."""
-
+@pytest.mark.parametrize("name", ["SIGTERM", "SIGHUP"])
+def test_termination_leaves_nothing(cli, trial, monkeypatch, name):
+    """The signal arrives while the workbook is written."""
+    number = getattr(signal, name, signal.SIGTERM)
+    if signal.getsignal(number) == signal.SIG_IGN:  # under nohup
+        number = signal.SIGTERM
     study = trial()
     fill(study.parent, {"out/results.nc": "old"})
     before = contents(study.parent / "out")
     monkeypatch.setattr(
-        "fowtio.report.folder.write_workbook", lambda *_: os.kill(os.getpid(), signal.SIGTERM)
+        "fowtio.report.folder.write_workbook", lambda *_: os.kill(os.getpid(), number)
     )
     found = cli("run", study, "-o", study.parent / "out", "--no-figures")
     assert found.code == 143

@@ -128,3 +128,19 @@ def test_released_load_cases_give_the_file_of_whole_ones(cli, oc4_folder, tmp_pa
     expected = fowtio.run_study(oc4_folder / name).to_xarray()
     xr.testing.assert_allclose(found, expected, rtol=1e-9, atol=1e-9)  # rounding
     assert found.attrs["alerts"] == expected.attrs["alerts"]
+
+
+def test_many_points_at_many_frequencies_are_refused_at_once(cli, oc4_folder, tmp_path):
+    points = "".join(f"p{k} {k} 0 10\n" for k in range(300))
+    (tmp_path / "a.fowt").write_text(
+        f'--- FOWTIO STUDY FILE\nA\n"{oc4_folder}/input/oc4.fst" Deck\n20000 NFreq\n'
+        f"--- POINTS ---\nName X Y Z\n{points}END"
+    )
+    with patch.object(capacity, "memory_limit", return_value=8e9):
+        assert "POINTS" in cli("run", tmp_path / "a.fowt", "-o", tmp_path / "out").err
+
+
+def test_a_range_of_millions_of_periods_is_refused(cli):
+    found = cli("convert", "results.nc", "a.4", "--periods", "4:30:0.000001")
+    assert found.code == 2
+    assert "larger step" in found.err
