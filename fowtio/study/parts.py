@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.file_log import note_named, unlogged
 from fowtio.formats.hydro.wamit import SUFFIXES, companion_file
 from fowtio.formats.text import find_paths
 from fowtio.study.rating import deck_rating
@@ -56,9 +57,12 @@ def matrix(size: int, unit: str) -> Kind:
 def _read_stem(written: str, folder: Path) -> Path:
     """File, folder or common stem of a set of files."""
     name = written.replace("\\", "/")
-    if paths := find_paths(folder, name):
+    with unlogged():  # the other matches of a pattern or a stem are no inputs
+        paths, files = find_paths(folder, name), find_paths(folder, f"{name}.*")
+    if paths:
         path = paths[0]
-    elif files := find_paths(folder, f"{name}.*"):
+        note_named([path])
+    elif files:
         path = files[0].with_name(files[0].name[: len(Path(name).name)])
     else:
         raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")

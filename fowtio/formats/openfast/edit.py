@@ -10,6 +10,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.formats.file_log import unlogged
 from fowtio.formats.openfast.input import TOKEN, input_of_lines, is_rule, tokens, unquote
 from fowtio.formats.text import find_file, find_paths
 
@@ -153,7 +154,8 @@ def named_path(folder: Path, value: str, name: str) -> Path | None:
     if file is not None or not value or not _ROOTS.search(name):
         return file
     # The stem is cut from the name of an existing file, to get its upper and lower case right.
-    files = find_paths(folder, f"{glob.escape(value)}.*")
+    with unlogged():  # not all of them are inputs
+        files = find_paths(folder, f"{glob.escape(value)}.*")
     return files[0].with_name(files[0].name[: len(Path(value).name)]) if files else None
 
 

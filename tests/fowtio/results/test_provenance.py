@@ -196,3 +196,15 @@ def test_a_command_lists_an_input_once_and_none_of_its_own_files(tmp_path):
         provenance = Provenance().completed()
     assert [(file.path, file.sha256) for file in provenance.files] == [(given, digest(given))]
     assert provenance.command_line() == "fowtio check given.txt"
+
+
+def test_neighbours_of_coefficient_files_are_no_inputs(study):
+    hydro = study.parents[1] / "the deck" / "hydro"
+    (hydro / "oc4.pdf").write_text("a report")
+    (hydro / "prices.csv").write_text("1, 2")
+    text = study.read_text()
+    for name in ("oc4", "*"):
+        study.write_text(text.replace(CASES, f'"{hydro / name}" HydroFile\n{CASES}'))
+        named = {path.name for path in fowtio.build(study).source.log.named}
+        assert "oc4.1" in named
+        assert not named & {"oc4.pdf", "prices.csv"}
