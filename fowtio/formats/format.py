@@ -107,8 +107,8 @@ class SeveralBodies(FormatError):
             line,
             expected=f"one {what}",
             found=actual or f"{len(self.names)}: {listing}",
-            hint=f"Choose among {listing}; or all, to join them rigidly. In Python, give body=..."
-            f" {how_to_give(body='HydroBody')}",
+            hint=f"Choose among {listing}; or all, to join them rigidly"
+            f" {how_to_give(body='HydroBody')}. In Python, give body=...",
         )
 
 
