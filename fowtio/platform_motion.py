@@ -224,7 +224,8 @@ def _without_gaps(record: Record, channel: str) -> tuple[np.ndarray, float]:
             record.source,
             expected=f"gaps of at most {LONGEST_GAP:g} s and {_MOST_MISSING:.0%} of the time",
             found=f"{with_count(int(is_gap.sum()), 'gap')} in {record.origins[channel].name}",
-            hint=f"The longest is from {start:g} to {end:g} s. Fill it, or cut the record there",
+            hint=f"The longest is from {start:g} to {end:g} s. Its cells are empty, repeat one"
+            " value, or have no rows. Fill them, or cut the record there",
         )
     even = np.arange(time[0], time[-1] + step / 2, step)
     after_sample = np.searchsorted(edges, even + 1e-3 * step) - 1

@@ -46,6 +46,8 @@ class TimeSeries:
         Bytes of a binary file behind its last step, as when it was written over a longer one.
     gaps : tuple of Gap
         Missing values of a table, which `data` interpolates linearly.
+    dropouts : tuple of Gap
+        Where a channel of a table stands still and then jumps. `data` keeps these values.
     notes : tuple of str
         What the reader omitted or assumed.
     invalid : tuple of str
@@ -65,6 +67,7 @@ class TimeSeries:
     source: str = ""
     trailing_bytes: int = 0
     gaps: tuple[Gap, ...] = ()
+    dropouts: tuple[Gap, ...] = ()
     notes: tuple[str, ...] = ()
     invalid: tuple[str, ...] = ()
     repeated: tuple[str, ...] = ()
@@ -313,8 +316,8 @@ def series_problems(series: TimeSeries) -> list[str]:
     if series.gaps:
         name, start, end = max(series.gaps, key=lambda gap: gap.end - gap.start)
         problems.append(
-            f"missing values are interpolated linearly; the longest gap of {len(series.gaps)} is"
-            f" from {start:g} to {end:g} s in {name}"
+            f"missing values are interpolated linearly; the longest gap is from {start:g} to"
+            f" {end:g} s in {name}"
         )
     if series.trailing_bytes:
         problems.append(

@@ -33,7 +33,7 @@ _SIZES = {
         "m metre metres meter meters": 1.0,
         "cm centimetres centimeters": 1e-2,
         "mm millimetres millimeters": 1e-3,
-        "ft feet foot": 0.3048,
+        "ft feet foot '": 0.3048,
         "in inch inches": 0.0254,
         "yd": 0.9144,
         "fathom fathoms": 1.8288,
@@ -44,7 +44,7 @@ _SIZES = {
         "mrad": 1e-3,
         "deg degs degree degrees degt degreetrue degreestrue grad": radians(1.0),
     },
-    "mass": {"kg": 1.0, "t te tonne tonnes": 1e3, "lb lbs": 0.45359237},
+    "mass": {"kg": 1.0, "t te mt tonne tonnes": 1e3, "lb lbs": 0.45359237},
     "force": {
         "n": 1.0,
         "kn": 1e3,
@@ -71,7 +71,7 @@ _SIZES = {
     "stress": {"pa n/m2": 1.0, "kpa": 1e3, "mpa n/mm2": 1e6, "gpa": 1e9, "ksi": 6.894757e6},
     "inertia": {"kgm2": 1.0, "tm2": 1e3},
     "volume": {"m3": 1.0, "ft3": 0.3048**3},
-    "density": {"kg/m3": 1.0, "t/m3 g/cm3": 1e3},
+    "density": {"kg/m3": 1.0, "t/m3 g/cm3": 1e3, "lb/ft3 pcf": 16.018463},
     "mass per length": {"kg/m": 1.0, "t/m": 1e3},
     "life": {"years": 1.0, "months": 1 / 12},
     "money": {"eur €": 1.0, "keur": 1e3, "meur": 1e6},
@@ -180,8 +180,9 @@ def conversion(written: str, wanted: str) -> float | None:
     if factor := unit_factor(written, wanted.strip("-") or "fraction"):
         return factor
     are_si = all(set(_SYMBOLS.findall(unit) or "?") <= _SI for unit in (written, wanted))
-    is_same = _SYMBOLS.findall(written) == _SYMBOLS.findall(wanted)
-    return 1.0 if is_same or (are_si and (written == "SI" or not is_unit(wanted))) else None
+    is_same = _plain(written) == _plain(wanted)
+    is_free = written == "SI" or not (is_unit(wanted) or written[:1].isdigit())
+    return 1.0 if is_same or (are_si and is_free) else None
 
 
 def number_and_unit(text: str) -> tuple[str, str]:
@@ -204,13 +205,16 @@ def is_unit(text: str) -> bool:
 @shared_results(1024)
 def _meanings(unit: str) -> dict[str, float]:
     """Return the size of a unit for each dimension that it may have."""
-    plain = re.sub(
-        r"[\s·.*^()_⁻\N{MINUS SIGN}-]", "", re.sub("[°º]", "deg", unit.replace("²", "2"))
-    )
-    plain = plain.replace("¹", "1").replace("³", "3")
+    plain = _plain(unit)
     # The table ignores case, and has these prefixes as mega.
     milli = 1e-9 if plain.startswith(("mN", "mW")) else 1.0
     return {kind: size * milli for spelling, kind, size in _UNITS if spelling == plain.lower()}
+
+
+def _plain(unit: str) -> str:
+    """Return a unit without separators and superscripts."""
+    plain = re.sub(r"[\s·.*^()_⁻\N{MINUS SIGN}-]", "", re.sub("[°º]", "deg", unit))
+    return plain.translate(str.maketrans("¹²³", "123"))
 
 
 def split_unit(heading: str, unit_of: UnitOf = lambda name: None) -> tuple[str, str]:

@@ -129,8 +129,15 @@ def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
     """Return equally spaced times, and a record's wave elevation and any azimuth in SI units."""
     columns, _ = file_channels(record, {WAVE: "m", "Azimuth": "rad"})
     steps = np.diff(record.time)
-    if WAVE not in columns or record.gaps or not np.allclose(steps, steps[:1], rtol=0.01):
-        raise ModelError(f"{record.source}: expected the channel {WAVE} at even steps without gaps")
+    if WAVE not in columns:
+        raise ModelError(f"{record.source}: expected the channel {WAVE}")
+    used = {column.name for column in columns.values()}
+    places = [gap.start for gap in record.gaps if gap.channel in used]
+    if places := places or list(record.time[:-1][~np.isclose(steps, steps[:1], rtol=0.01)]):
+        raise ModelError(
+            f"{record.source}: expected the channel {WAVE} at even steps without gaps, found a gap"
+            f" after {places[0]:g} s. Fill it, or cut the record there."
+        )
     for note in record.notes:
         log.warning(f"{record.source}: {note}.")
     known = {name: c.factor * record.channel(c.name).astype(float) for name, c in columns.items()}

@@ -545,8 +545,8 @@ def _with_further_seas(contents: Contents, rows: Sequence[LoadCase]) -> tuple[Lo
             _check_same_case(contents, first, row)
             cases[name] = replace(first, more_seas=(*first.more_seas, *row.seas))
             continue
-        plain_names = (other.name for other in rows if not other.name.startswith("+"))
-        if re.match(r"\+[^\W\d]\w", row.name) and (hint := nearest(name, plain_names)):
+        if re.match(r"\+(?![\d.])", row.name):  # "+30" may name a direction
+            hint = nearest(name, cases) or "write the name of its load case behind the sign"
             text = f"{row.name} adds a sea, but no load case {name!r} stands above it; {hint}"
             contents.problem("cases", text, row.line)
         is_guarded = row.name.startswith("'") and _SPECIAL_NAME.match(row.name)
@@ -565,7 +565,7 @@ def _check_same_case(contents: Contents, first: LoadCase, row: LoadCase) -> None
     """Note a problem if a row +NAME differs from its load case in more than the sea."""
     if any(getattr(first, name) != getattr(row, name) for name in _SHARED_BY_SEAS):
         text = f"{row.name} and {first.name} have different winds, currents or water levels"
-        contents.problem("cases", f"{text}; the seas of one load case share them", row.line)
+        contents.problem("cases", f"{text}; repeat those of {first.name} in this row", row.line)
     # A further row may repeat Hours and Safety of the first, or leave them blank or 0.
     safety = row.safety if (row.line, "safety") in contents.cells else first.safety
     if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):

@@ -28,7 +28,7 @@ WindClass = tuple[float, float, float]
 _DECIMAL = r"\d+(?:[.,]\d+)?"
 _RANGE = rf"(?P<low>{_DECIMAL})(?:\s*(?:-|–|to)\s*(?P<high>{_DECIMAL}))?"
 _INTERVAL = re.compile(r"^[(\[]([\d.]+), ?([\d.]+)[)\]]$")  # as pandas and R write a class
-_CLASS = re.compile(rf"([<>≤≥]?)=? ?{_RANGE} ?(\+?)(?: ?[ms])?")
+_CLASS = re.compile(rf"([<>≤≥]?)=? ?{_RANGE} ?(\+?)(?: ?(?:s|(?P<unit>c?m|ft)))?")
 AXIS = re.compile(
     r"(?<![a-z])(hs|hm0|tp|tz|tm02)(?![a-z])"
     r"(?: ?[\[(]([a-z]+)[\])]|[ _,/]+(?:in )?([cm]?m|ft|feet|s|sec)(?![a-z]))?",
@@ -237,6 +237,8 @@ def _matrices(table: CellTable) -> list[_Matrix]:
         cells = [_INTERVAL.sub(r"\1-\2", cell) for cell in table.row(line)]
         for cell in (cell for cell in cells if not (_CLASS.fullmatch(cell) or is_value(cell))):
             texts += mentions(line, AXIS.sub(r"\1", cell) if len(_axes(cell)) > 1 else cell)
+        units = (match["unit"] for match in map(_CLASS.fullmatch, cells) if match)
+        texts += (Mention(line, unit, "in", ("height",)) for unit in units if unit)
         if text.startswith("#") or not any(cells):
             continue
         words = " ".join(filter(None, cells))

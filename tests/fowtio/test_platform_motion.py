@@ -36,11 +36,12 @@ def between(start, end):
         (between(41.5, 43.5), ""),
         (between(41.5, 43.5), None),
         (between(41.5, 43.5), "-9999"),
+        (between(41.5, 43.5), "0"),
         (between(30, 30.05) | between(50, 51) | between(53, 53.5), "NaN"),
         (between(0, 1) | between(119.5, 121), ""),
         (np.arange(len(TIME)) % 5 > 0, ""),
     ],
-    ids=["empty", "no rows", "code", "several", "ends", "sampled more rarely"],
+    ids=["empty", "no rows", "code", "zeros", "several", "ends", "sampled more rarely"],
 )
 def test_a_short_gap_keeps_the_acceleration(tmp_path, missing, cell):
     """A straight line through the gap of 2 s gives ten times the true acceleration."""
@@ -51,7 +52,7 @@ def test_a_short_gap_keeps_the_acceleration(tmp_path, missing, cell):
     assert "bridged" in found.alerts[-1].message
 
 
-@pytest.mark.parametrize("cell", ["", None])
+@pytest.mark.parametrize("cell", ["", None, "0"])
 @pytest.mark.parametrize("missing", [between(40, 50), TIME % 4 < 1.5])
 def test_too_much_of_a_gap_is_refused(tmp_path, missing, cell):
     with pytest.raises(FormatError, match=r"gaps of at most 2 s.*The longest is from"):

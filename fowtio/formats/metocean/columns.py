@@ -6,10 +6,11 @@ What quantity a heading means, in which unit, and what of a value is believable.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from math import tau
 
-from fowtio.formats.units import split_unit
+from fowtio.formats.units import from_si, split_unit
 from fowtio_model.reuse import shared_results
 
 
@@ -34,7 +35,7 @@ class MetoceanQuantity:
     what: str
 
 
-_HEIGHT = r"( (at )?\d+ ?m?( height)?)?"
+_HEIGHT = r"( (at )?\d+(\.\d+)? ?(m|ft)?( height)?)?"
 QUANTITIES = {
     "wind_speed": MetoceanQuantity(
         patterns=(
@@ -227,6 +228,10 @@ _OF_DIRECTION = re.compile(
     r"|oceanographic)\b|[,.()]"
 )
 _TOWARDS = re.compile(r"\b(to|towards?|going to|propagation|oceanographic)\b")
+_SENSES = {
+    "to": r"\b(towards?|go(ing|es)? to|propagation|oceanographic)\b|\(to\)",
+    "from": r"\b(com(ing|es?) from|meteorological convention)\b|\(from\)",
+}
 _FROM = re.compile(r"\b(from|coming|meteorological)\b|^mwd$|^wdir$|^vmdr$")
 
 
@@ -245,6 +250,11 @@ def plain_name(name: str) -> str:
 def unit_of_quantity(name: str) -> str | None:
     """Return the SI unit of the quantity with a name, or None if there is no such quantity."""
     return next((QUANTITIES[quantity].unit for quantity in _named(plain_name(name))), None)
+
+
+def meaning_of(name: str) -> object:
+    """Return one value for all names of a quantity, such as "Hs" and "wave height"."""
+    return quantities_of(name) or name.lower()
 
 
 def quantities_of(heading: str) -> list[str]:
@@ -271,8 +281,8 @@ def _patterns() -> dict[str, re.Pattern[str]]:
 
 def measurement_height(heading: str) -> float | None:
     """Return the height or depth [m] in a heading, such as "U10" or "wind at 90 m"."""
-    match = re.search(r"(\d+) ?m?( height)?$", split_heading(heading)[0])
-    return float(match[1]) if match else None
+    match = re.search(r"(\d+(?:\.\d+)?) ?(m|ft)?( height)?$", split_heading(heading)[0])
+    return float(match[1]) / from_si(match[2] or "m") if match else None
 
 
 def direction_sense(heading: str) -> str:
@@ -289,6 +299,18 @@ def direction_sense(heading: str) -> str:
     if _TOWARDS.search(text):
         return "to"
     return "from" if _FROM.search(text) or _FROM.search(name) else ""
+
+
+def stated_sense(heading: str, texts: Iterable[str]) -> str:
+    """Return "from" or "to" if the clauses of some texts say that of a column of directions."""
+    name, kind = split_heading(heading)[0], QUANTITIES[quantities_of(heading)[0]].what.split()[0]
+    senses = set()
+    for clause in (clause for text in texts for clause in re.split(r"[;.] ", text.lower())):
+        kinds = re.findall("wind|wave|current", clause)
+        is_meant = "direction" in clause and (kind in kinds or not kinds)
+        if is_meant or re.match(rf"\W*{re.escape(name)}\b", clause):
+            senses |= {sense for sense, words in _SENSES.items() if re.search(words, clause)}
+    return senses.pop() if len(senses) == 1 else ""
 
 
 def angle_unit(unit: str) -> str:

@@ -262,6 +262,10 @@ def read_metocean(
         unit, factor = _unit(path, quantity, heading, stated_unit)
         raw = _numbers(column, quantity, faults)
         believable = _believable(raw, factor, quantity, sentinels, faults)
+        if source and source.stated_codes:
+            faults.sentinel[quantity] |= (is_stated := is_code(raw, source.stated_codes))
+            faults.out_of_range[quantity] &= ~is_stated
+            believable[is_stated] = np.nan
         # Within the plausible range, a code may be a true value. So may any bearing.
         kept = outlying_codes(raw, sentinels) & np.isfinite(believable)
         if kept.any() and quantity not in HEADINGS:
@@ -284,8 +288,9 @@ def read_metocean(
             heading = names[quantity]
             sense = (
                 direction
-                or direction_sense(heading)
+                or direction_sense(f"column {heading}")  # only in words; "mwd" is a convention
                 or direction_sense(attributes.get(heading, ""))
+                or direction_sense(heading)
                 or _assumed_sense(quantity, heading, faults.notes)
             )
             bearing = np.degrees(values[quantity]) + (0.0 if sense == "to" else 180.0)
@@ -637,7 +642,12 @@ def write_metocean(record: Metocean, path: str | Path) -> Path:
     for name in table.columns.intersection(HEADINGS):
         table[name] = (90.0 - np.degrees(table[name]) - 180.0) % 360.0
     table.insert(0, "time (UTC)", np.datetime_as_string(record.time, unit="s", timezone="UTC"))
-    return write_csv(table.rename(columns=_TITLES), path)
+    titles = dict(_TITLES)
+    if height := measurement_height(record.column_name("wind_speed")):
+        titles["wind_speed"] = f"wind speed at {height:g} m (m/s)"
+    elif "hub" in record.column_name("wind_speed").lower():
+        titles["wind_speed"] = "hub wind speed (m/s)"
+    return write_csv(table.rename(columns=titles), path)
 
 
 def _describe(record: Metocean) -> list[tuple[str, str]]:

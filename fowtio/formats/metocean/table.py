@@ -13,9 +13,12 @@ from fowtio.errors import FormatError
 from fowtio.formats.bounded import load_dataset
 from fowtio.formats.format import read_head
 from fowtio.formats.metocean.columns import (
+    HEADINGS,
     angle_unit,
+    meaning_of,
     quantities_of,
     split_heading,
+    stated_sense,
     unit_of_quantity,
 )
 from fowtio.formats.metocean.times import TIME_PARTS, is_time
@@ -42,7 +45,7 @@ def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], CellTable 
     """
     if read_head(path).startswith(_NETCDF):
         return *_netcdf(path), None
-    table = read_table(path, _unit_of, _meaning_of)
+    table = read_table(path, _unit_of, meaning_of)
     if not table.lines:
         raise table.error(None, "rows below the headings", "none")
     table = _with_group_headings(table)
@@ -61,6 +64,9 @@ def record_columns(path: Path) -> tuple[pd.DataFrame, dict[str, str], CellTable 
     numeric = [heading for heading in cells if not is_time(heading)]
     cells.update(zip(numeric, table.decimals([cells[h] for h in numeric], small=True), strict=True))
     units = {h: unit for h, unit in zip(table.headings, stated, strict=True) if unit.strip("-")}
+    for heading in (h for h in known if set(quantities_of(h)) & set(HEADINGS)):
+        if sense := stated_sense(heading, table.sheet.lines[: table.layout.heading]):
+            units[heading] = f"{units.get(heading, 'deg')} {sense}"
     return pd.DataFrame(cells, dtype=object), units | _legend_units(table), table
 
 
@@ -112,10 +118,6 @@ def _unit_of(name: str) -> str | None:
     """Return the unit that a column has by default, or None for an unknown one."""
     unit = "" if _names_time(name) else unit_of_quantity(name)
     return "deg" if unit == "rad" else unit
-
-
-def _meaning_of(name: str) -> object:
-    return quantities_of(name) or name.lower()
 
 
 def _legend_units(table: CellTable) -> dict[str, str]:

@@ -150,6 +150,7 @@ def columns_of(table: CellTable, *, small: bool = False) -> Columns:
         omitted = [
             names[k] or str(k + 1) for k, c in enumerate(cells) if k not in numeric and any(c)
         ]
+    values[:, 1:][np.isin(values[:, 1:], table.stated_codes)] = np.nan
     notes = [f"columns without numbers are omitted: {listed(omitted)}"] if omitted else []
     understood = replace(table, names=tuple(names), units=tuple(units))
     return Columns(

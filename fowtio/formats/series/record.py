@@ -107,7 +107,7 @@ class Record:
     names_in_file : tuple of str
         All channels of the file.
     gaps : tuple of Gap
-        Where `values` are interpolated linearly, by the model's names.
+        Where `values` are interpolated linearly or have dropped out, by the model's names.
     """
 
     source: str
@@ -197,7 +197,7 @@ def read_record(
     gaps = [
         Gap(name, *np.sqrt(scale) * np.array([gap.start, gap.end]))
         for name, column in origins.items()
-        for gap in (*jumps, *(gap for gap in series.gaps if gap.channel == column.name))
+        for gap in (*jumps, *(g for g in series.gaps + series.dropouts if g.channel == column.name))
     ]
     step = float(np.median(np.diff(time[in_window])))
     time, values = _evenly(

@@ -19,6 +19,7 @@ from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.tables.cells import CODES, can_be_true, outlying_codes
 from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, distinct_names, series_format
 from fowtio.formats.units import channel_unit
+from fowtio_model.timeseries.measurement import dropouts
 
 _TIME = re.compile(r"t|(.*[\W_])?(time|zeit|tid|tijd|temps|tiempo|tempo)([\W_].*)?", re.IGNORECASE)
 _METOCEAN_STEP = 60.0  # s; tables with longer steps hold sea states
@@ -35,7 +36,7 @@ def table_series(
     time, seconds
         Name of the time column and its factor to seconds. By default both follow from the headings.
     codes : sequence of float
-        Numbers that may stand for a missing value.
+        Numbers that may stand for a missing value; none if the values were not measured.
 
     Raises
     ------
@@ -80,7 +81,24 @@ def table_series(
     columns = zip(distinct_names(names, data), gaps_by_column, strict=True)
     gaps = [gap._replace(channel=name) for name, of_column in columns for gap in of_column]
     series = checked_series(table.source, times, data, names, units, table.description)
-    return replace(series, gaps=tuple(gaps), notes=(*notes, *series.notes), reading=table.reading)
+    frozen = [
+        Gap(name, times[first - 1], times[last + 1])
+        for name, y in zip(series.names if codes else (), series.data.T, strict=False)
+        for first, last in dropouts(y)
+    ]
+    if frozen:
+        name, start, end = max(frozen, key=lambda gap: gap.end - gap.start)
+        notes.append(
+            f"{name} stands still and jumps, as if its sensor had dropped out. The longest such"
+            f" time is from {start:g} to {end:g} s"
+        )
+    return replace(
+        series,
+        gaps=tuple(gaps),
+        dropouts=tuple(frozen),
+        notes=(*notes, *series.notes),
+        reading=table.reading,
+    )
 
 
 def _default_time_column(table: Columns) -> int:

@@ -19,8 +19,8 @@ REMARKS = re.compile(
 )
 """Headings of columns that change no result."""
 TOTAL = re.compile(
-    r"((\S+ ){0,2}(sum|(sub-?)?total|(zwischen)?summe)( \S+){0,2}|all|gesamt|σ|\N{N-ARY SUMMATION})"
-    r"\W*",
+    r"((\S+ ){0,2}(sum|(sub-?)?total|(zwischen)?summe)( \S+){0,2}"
+    r"|all|cum\w*|gesamt|σ|\N{N-ARY SUMMATION})\W*",
     re.IGNORECASE,
 )
 SPREADSHEET_ERROR = re.compile(r"#[A-Z/0]+[!?]?")  # such as #N/A and #DIV/0!

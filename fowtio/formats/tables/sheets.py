@@ -26,7 +26,7 @@ _MERGED = re.compile(rb'mergeCell ref="([A-Z]+\d+:[A-Z]+\d+)"')
 _DIGITS_AND_SUFFIX = re.compile(r"[0#?](,*)([^0#?]*)$")  # of a number format
 _ZERO = re.compile(r"0([ %].*)?")
 _EMPTY_TEXT = '""'  # the stored value of a formula
-_SPACING = re.compile(r'[_*].|["\\]')  # in a number format
+_SPACING = re.compile(r'[_*].|["\\$]')  # in a number format
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -39,6 +39,8 @@ class Sheet:
         Number of rows that a workbook states, even if not all are in `lines`.
     merged : tuple of str
         Ranges whose value was repeated in each of their cells.
+    notes : tuple of str
+        The notes on the cells of its workbook.
     """
 
     path: Path
@@ -47,6 +49,7 @@ class Sheet:
     is_hidden: bool = False
     length: int = 0
     merged: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
 
 
 def is_workbook(path: Path) -> bool:
@@ -70,6 +73,11 @@ def text_sheet(path: Path, lines: Sequence[str] | None = None) -> Sheet:
 def workbook_sheets(path: Path, name: str = "", max_rows: int | None = None) -> list[Sheet]:
     """Return the sheets of a workbook that have any values, or only that of a `name`."""
     with open_workbook(path) as book, ZipFile(path) as archive:
+        parts = (part for part in archive.namelist() if re.search(r"/comments?\d*\.xml$", part))
+        comments = (
+            ElementTree.fromstring(archive.read(part)).iterfind(".//{*}text") for part in parts
+        )
+        notes = tuple("".join(text.itertext()) for texts in comments for text in texts)
         sheets = []
         for sheet in (sheet for sheet in book.worksheets if name in ("", sheet.title)):
             length = sheet.max_row or 0
@@ -87,6 +95,7 @@ def workbook_sheets(path: Path, name: str = "", max_rows: int | None = None) -> 
                     is_hidden=sheet.sheet_state != "visible",
                     length=max(length, len(rows)),
                     merged=merged,
+                    notes=notes,
                 )
             )
     return [sheet for sheet in sheets if sheet.lines]
@@ -133,7 +142,8 @@ def _with_unstored_formulas(
 def _fill_merged(rows: list[list[str]], xml: bytes) -> Iterator[str]:
     """Repeat the value of merged cells in each of them, and yield their ranges.
 
-    Words are only repeated downwards, since those that span columns are titles.
+    Words are only repeated downwards, since those that span columns are titles. So is a number
+    that has its row to itself.
     """
     unmerged = sum(map(len, rows))
     for place in map(bytes.decode, _MERGED.findall(xml)):
@@ -141,7 +151,8 @@ def _fill_merged(rows: list[list[str]], xml: bytes) -> Iterator[str]:
         block = rows[top - 1 : bottom]
         if not block or not (cells := block[0][left - 1 : right]) or not cells[0]:
             continue
-        cells = cells[:1] * (len(cells) if is_value(cells[0]) else 1)
+        is_title = not is_value(cells[0]) or sum(map(bool, block[0])) == 1
+        cells = cells[:1] * (1 if is_title else len(cells))
         if (unmerged := unmerged - len(cells) * len(block)) < 0:
             raise ValueError("merged cells that overlap")
         for row in block:

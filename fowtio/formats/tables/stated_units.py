@@ -6,18 +6,25 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from fowtio.formats.units import is_made_of_units, unit_factor
+from fowtio.formats.units import is_made_of_units, is_unit, unit_factor
 
 _WORD = re.compile(  # with the further factors of a unit such as "kN m s/rad"
     r"""(?:/\([^()]*\)|[^\s,;:=()\[\]"|#!])+(?: [ms](?:\^?-?[123²³])?\b(?:/[\w^]+)?)*"""
 )
 _DATE_FORMAT = re.compile(r"(?i)\b(y+|d+|h+)\W?mm\b|\bmm\W(d+|ss|y+)\b|(?<=[a-z]{3})\(s\)")
 _INTRODUCTION = re.compile(r"(?i)(\bin|\bunits?|[(\[:=;])[\s,\"]*$")
-_QUANTITY = re.compile(r"\d[- ]?$")  # before a unit, as in "10 m" and "10-min"
+_QUANTITY = re.compile(r"\d[-\s,;]?$")  # before a unit, as in "10 m" and "10-min"
+_SCALE = re.compile(r"(?<=[(\[])(?:x ?)?(1000|1e[36]|10\^[36]) (?=\w+[)\]])")  # as in "(1000 kg)"
+_LIST = re.compile(r"((?:\b\w+(?:,? and|,) )+)\w+ $")  # as in "X, Y and Z"
+_SYNONYMS = {
+    " per ": "/",
+    r"metric ton(ne)?s?": "tonnes",
+    r"\b(US|U\.S\.|[Ii]mperial|English) (customary|units)": "feet",
+}
 _END_OF_UNIT = re.compile(r"\s*([.,;:)\]\"]|$)| (and|for|at|above|below|of|from|--+)\b")
 _DISTINCT = re.compile(
     r"ft|FT|[Ff]eet|FEET|inches|fathoms|[Kk]nots|KNOTS|kts|cm|\w+/\w+|[mk]ph|\w*i?met(er|re)s"
-    r"|radians|tonnes|lbs|kips"
+    r"|radians|tonnes|tons|lbs|kips"
 )
 """Units that cannot be another word, so that they need no introduction."""
 _GENERAL = re.compile(
@@ -34,12 +41,15 @@ class Mention(NamedTuple):
         What introduces it: "in", a bracket or another sign. It may be empty.
     subjects : tuple of str
         The phrases that it may belong to, such as "wave height" and "height".
+    is_last : bool
+        Whether it ends the text.
     """
 
     line: int
     unit: str
     sign: str
     subjects: tuple[str, ...] = ()
+    is_last: bool = False
 
 
 class UnitConflict(ValueError):
@@ -55,21 +65,30 @@ def mentions(line: int, text: str) -> Iterator[Mention]:
 
     A unit behind a number belongs to that number, and is passed over.
     """
-    text = _DATE_FORMAT.sub("", text[:1000].replace(" per ", "/"))
+    text = _SCALE.sub(r"\1", _DATE_FORMAT.sub("", text[:1000]))
+    for pattern, word in _SYNONYMS.items():
+        text = re.sub(pattern, word, text)
     label = re.match(r"\W*(\w+)\s*(?:[:;=]| - )", text)  # as in "WSPD: wind speed (knots)"
     found: list[Mention] = []
-    for word in _WORD.finditer(text):
-        unit, before = word[0].rstrip("."), text[: word.start()]
-        introduction = _INTRODUCTION.search(before)
+    for match in _WORD.finditer(text):
+        unit, before = match[0].rstrip("."), text[: match.start()]
+        if unit == "MM" or not is_made_of_units(unit) or _QUANTITY.search(before):
+            continue
+        is_last = not re.search(r"\w", text[match.end() :])
+        introduction = _INTRODUCTION.search(before) or (is_last and re.search("(,) $", before))
         sign = introduction[1].lower() if introduction else ""
-        # After one unit, a list may name more, as in "(kN, kN m)".
-        is_listed = bool(found) and before.rstrip().endswith((f"{found[-1].unit},", " to"))
-        is_whole = _END_OF_UNIT.match(text, word.start() + len(unit))
-        is_stated = _DISTINCT.fullmatch(unit) or ((sign or is_listed) and is_whole)
-        if is_stated and unit != "MM" and is_made_of_units(unit) and not _QUANTITY.search(before):
-            clause = before[: introduction.start()] if introduction else ""
+        clause = before[: introduction.start()] if introduction else ""
+        # After one unit, a text may name more, as in "(kN, kN m)" and "from ft to m".
+        if found and before.endswith((f"{found[-1].unit}, ", f"{found[-1].unit},")):
+            sign, clause = found[-1].sign, ""
+        is_introduced = sign or (found and before.endswith(" to "))
+        is_whole = _END_OF_UNIT.match(text, match.start() + len(unit))
+        if _DISTINCT.fullmatch(unit) or (is_introduced and is_whole):
             words = re.findall(r"\w+", re.split(r"[,;:(\[]", clause)[-1])
-            found.append(Mention(line, unit, sign, (*(" ".join(words[-n:]) for n in (3, 2, 1)),)))
+            subjects = [" ".join(words[-count:]) for count in (3, 2, 1)]
+            if sign == "in" and (listed := _LIST.search(clause)):
+                subjects += re.findall(r"\w+", listed[1])
+            found.append(Mention(line, unit, sign, tuple(subjects), is_last))
     if label and len(found) == 1 and found[0].sign:
         found = [found[0]._replace(subjects=(label[1], *found[0].subjects))]
     yield from found
@@ -91,6 +110,10 @@ def stated_unit(
     reference = own or usual
 
     def factor(mention: Mention, unit: str) -> float | None:
+        if re.search("N|SI", unit) and not is_unit(
+            unit
+        ):  # a matrix, or a composite unit such as N m/rad
+            return 1e3 if re.search("[kM]N|kip|lbf", mention.unit) else None
         is_force = mention.unit == "kN" != unit and unit_factor(unit, "m/s")  # and not knots
         return None if is_force else unit_factor(mention.unit, unit)
 

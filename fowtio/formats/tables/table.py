@@ -15,7 +15,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import from_cell
 from fowtio.formats.format import head_lines
-from fowtio.formats.tables.cells import SPACES, UNSTORED, ambiguous_number, is_value, split
+from fowtio.formats.tables.cells import REMARKS, SPACES, UNSTORED, ambiguous_number, is_value, split
 from fowtio.formats.tables.layout import (
     COMMENT,
     SAMPLE,
@@ -37,6 +37,9 @@ _THOUSANDS = re.compile(rf"(?<=\d)[{SPACES}](?=\d{{3}}\b)")
 _THREE_DECIMALS = re.compile(r"(?:[-+]?\d+[.,]\d{3}(?:\n|\Z)){50,}+")
 _AFTER_NUMBER = re.compile(r"\d\s?[^-+\d\s.,eEdD]|\d\s?de")
 _WITHOUT_NUMBERS = str.maketrans("", "", "0123456789+-.,eE\n")  # ten times as fast as a search
+_STATED_CODE = re.compile(
+    r"(?i)(?:missing|fill|no)[ _]?(?:values?|data)[\s:=,;]+(-?\d+\.?\d*)(?!\S)"
+)
 _MOST_TEXTS = 2000  # titles and comments in which units are sought
 MeaningOf = Callable[[str], object]
 """Returns one value for all names of the same quantity."""
@@ -89,7 +92,9 @@ class CellTable:
                 if is_long or (len(row) < width and (whole_rows or self.layout.separator == " ")):
                     hint = "Write decimal points, and put a text with commas in quotation marks"
                     if self.layout.separator == " ":
-                        hint = "Write - for none, and put a text with blanks in quotation marks"
+                        hint = (
+                            "Write - for none, quote a text with blanks, and put ! before a remark"
+                        )
                     elif not is_long:
                         hint = ""
                     raise self.error(line, f"{width} columns", self.sheet.lines[line - 1], hint)
@@ -184,6 +189,11 @@ class CellTable:
         """The words above the headings."""
         above = self.sheet.lines[: self.layout.heading]
         return " ".join(word for line in above for word in line.strip("#;,").split())
+
+    @cached_property
+    def stated_codes(self) -> list[float]:
+        """The numbers that its title names as standing for a missing value."""
+        return [float(code) for code in _STATED_CODE.findall(self.title)]
 
     @cached_property
     def left_out(self) -> list[int]:
@@ -397,6 +407,8 @@ def completed(
         above = [k + 1 for k in range(layout.start) if k not in head or not any(layout.headings)]
         texts = [m for k in (*above, *remarks)[:_MOST_TEXTS] for m in mentions(k, lines[k - 1])]
         texts += mentions(1, table.sheet.name)
+        texts += (m._replace(subjects=()) for n in table.sheet.notes for m in mentions(1, n))
+    texts = [*texts, *_in_remarks(table)]
 
     def means(name: str, phrase: str) -> bool:
         return bool(name) and meaning_of(phrase) == meaning_of(name)
@@ -416,6 +428,13 @@ def completed(
             raise table.error(line, f"one unit for {name}", conflict.mention.unit, hint) from None
         units[k] = stated or units[k]
     return replace(table, units=tuple(units))
+
+
+def _in_remarks(table: CellTable) -> list[Mention]:
+    """Return the units in the columns of remarks."""
+    columns = [k for k, name in enumerate(table.names) if REMARKS.fullmatch(name)]
+    cells = ((line, table.row(line)[k : k + 1]) for k in columns for line in table.lines[:SAMPLE])
+    return [mention for line, cell in cells for mention in mentions(line, "".join(cell))]
 
 
 def _other_headings_refused(table: CellTable) -> list[int]:

@@ -21,6 +21,7 @@ from fowtio_model.environment.metocean.fit import Fit, fit_joint
 from fowtio_model.environment.metocean.joint_distribution import HEIGHT, PERIOD, WIND
 
 MIN_SAMPLES = 500
+MAX_INCOMPLETE = 0.05  # of the time; more can bias the statistics, since buoys fail in storms
 _UNKNOWN_DEPENDENCE = Alert(
     severity=WARNING,
     code="assumed_wind",
@@ -73,12 +74,26 @@ class RecordFit:
             *fit_alerts(self.fit.model, self.states, self.state_duration, return_period),
             *length_alerts(self.years, return_period),
             *self.assumptions,
+            *self._defects(),
             *(
                 Alert(severity=WARNING, code="hindcast", message=f"{t}.")
                 for t in self.record.omissions
             ),
             *(() if self.record.report.step else (_ONE_HOUR,)),
         )
+
+    def _defects(self) -> Iterator[Alert]:
+        """Report the gaps and the invalid values of the record."""
+        report = self.record.report
+        share = self.fit.count / (len(self.record.time) + report.missing_steps)
+        if not report.clean:
+            yield Alert(
+                severity=WARNING if share < 1 - MAX_INCOMPLETE else INFO,
+                code="hindcast",
+                message=f"The fit uses {100 * share:.1f} % of the time of the record"
+                f" ({describe_report(report)}).",
+                remedy="Check that the missing rows are not those of storms.",
+            )
 
 
 def measured_variables(record: Metocean) -> tuple[str, ...]:

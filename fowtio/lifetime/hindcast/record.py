@@ -18,7 +18,7 @@ from fowtio.formats.metocean.columns import measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.formats.tables.cells import REMARKS
 from fowtio.lifetime.contours.periods import assumed_period_alert, with_peak_periods
-from fowtio.lifetime.contours.record_fit import describe_report
+from fowtio.lifetime.contours.record_fit import MAX_INCOMPLETE, describe_report
 from fowtio.lifetime.hindcast.plausibility import doubtful_values, hindcast_alert, storms_in_gaps
 from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.lifetime.load_cases import signed_angle
@@ -35,7 +35,6 @@ from fowtio_model.reuse import cached_property
 from fowtio_model.turbine.aero.aerodynamics import Parked
 
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out
-MAX_INCOMPLETE = 0.05  # of the time; more can bias the statistics, since buoys fail in storms
 MAX_SEASONAL = 0.25  # deviation of a month's fraction; a further half year gives 0.33
 MAX_STEP = 24.0  # h, about the duration of a storm
 MAX_MISMATCH = 0.1  # between the total Hs and that of wind sea and swell together

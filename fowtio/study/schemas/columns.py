@@ -19,6 +19,11 @@ from fowtio.study.schemas.schema import REQUIRED, Contents, Schema, TableSchema,
 from fowtio_model.names import nearest
 
 ColumnOf = Callable[[str], Value | None]
+_STATISTICS: dict[str, Callable] = {
+    **dict.fromkeys(("mean", "average", "avg"), np.mean),
+    **dict.fromkeys(("max", "maximum"), np.max),
+    **dict.fromkeys(("min", "minimum"), np.min),
+}
 _AS_REMARKS = " (a column without effect is called Remarks)"
 
 
@@ -153,8 +158,13 @@ def spreadsheet_columns(table: CellTable, column_of: ColumnOf, schema: TableSche
     Raises
     ------
     FormatError
-        Also if a number is ambiguous, or a formula has no value.
+        Also if a number is ambiguous or outside the rows, or a formula has no value.
     """
+    for line in range(1, table.layout.heading + 1):
+        name, value, *_ = (*filter(None, table.row(line)), "", "")
+        if (column := column_of(name.rstrip(":= "))) and is_value(value) and not column.kind.text:
+            hint = "Give it a column, or put # before the line"
+            raise table.error(line, "no input above the headings", f"{name} {value}", hint)
     table = replace(table, lines=_without_sums(table))
     found = named_columns(table, column_of, schema)
     table.require_values(list(found.cells.values()))
@@ -180,14 +190,19 @@ def _without_sums(table: CellTable) -> list[int]:
 
     kept: list[int] = []
     for line in table.lines:
-        if TOTAL.fullmatch(next(filter(None, table.row(line)), "")):
-            total = np.array(values(line))
-            filled = total != 0
+        name = next(filter(None, table.row(line)), "")
+        statistic = _STATISTICS.get(name.lower().rstrip(".:"))
+        if TOTAL.fullmatch(name) or statistic:
+            own = np.array(values(line))
+            filled = own != 0
+            above = np.reshape([values(k) for k in kept[::-1]], (-1, len(own)))[:, filled]
             # A subtotal adds up any number of the last rows. A copy of one row is no sum.
-            above = np.reshape([values(k) for k in kept[::-1]], (-1, len(total)))
-            sums = above.cumsum(axis=0)[int(filled.sum() > 1) :, filled]
-            if not filled.any() or np.isclose(sums, total[filled], rtol=0.01).all(axis=1).any():
+            sums = above.cumsum(axis=0)[int(filled.sum() > 1) :]
+            if not filled.any() or np.isclose(sums, own[filled], rtol=0.01).all(axis=1).any():
                 continue
+            if statistic and len(kept) > 1 and np.allclose(statistic(above, 0), own[filled], 0.02):
+                hint = "Delete it, or rename it if it is an input"
+                raise table.error(line, "an input", f"the {name} of the rows above", hint)
         kept.append(line)
     return kept
 

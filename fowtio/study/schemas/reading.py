@@ -8,6 +8,7 @@ from pathlib import Path
 
 from fowtio.errors import FormatError
 from fowtio.formats.csv_file import as_cell
+from fowtio.formats.metocean.columns import meaning_of
 from fowtio.formats.openfast.input import named_value, tokens
 from fowtio.formats.tables.layout import TableLayout, with_units
 from fowtio.formats.tables.sheets import Sheet
@@ -17,7 +18,7 @@ from fowtio.formats.text import is_number, number, read_lines
 from fowtio.formats.units import conversion, is_unit, number_and_unit
 from fowtio.formats.version import check_first_line
 from fowtio.progress import log
-from fowtio.study.schemas.columns import named_columns
+from fowtio.study.schemas.columns import NamedColumns, named_columns
 from fowtio.study.schemas.kinds import in_unit
 from fowtio.study.schemas.kinds import number as number_kind
 from fowtio.study.schemas.migrations import UNIT, migrated
@@ -59,15 +60,14 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
     ):
         contents.problem("", f"the second line is the title; put one above {name}", 2)
 
-    # The title passes into the studies that fowtio derives from this one, whose tables have other
-    # units. So it only casts doubt on the values that have no unit.
-    in_title = [mention._replace(subjects=()) for mention in mentions(2, contents.title)]
     found = scan(schema, lines, contents)
+    first_input = min((given.line for given in found.values()), default=3)
+    preamble = [m for line in range(2, first_input) for m in mentions(line, lines[line - 1])]
     entries = {}
     for name, given in found.items():
         entries[name] = given.line, given.written
         if isinstance(given.item, Value):
-            texts = [*in_title, *_mentions(given, lines)]
+            texts = _mentions(schema, given, lines, preamble)
             entries[name] = given.line, _entry_text(given, lines[given.line - 1], texts, contents)
     contents.store(schema, entries)
     for name, table in schema.items().items():
@@ -75,18 +75,42 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
             given = found.get(name) or Given(table, 0, None, set())
             _check_length(table, given, contents)
             if given.rows:
-                _read_table(table, given, lines, [*in_title, *_mentions(given, lines)], contents)
+                _read_table(
+                    table, given, lines, _mentions(schema, given, lines, preamble), contents
+                )
     return contents
 
 
-def _mentions(given: Given, lines: Sequence[str]) -> list[Mention]:
-    """Return the units in the comments that belong to an entry or a table."""
-    found = [m for line in sorted(given.comments) for m in mentions(line, lines[line - 1])]
+def _mentions(
+    schema: Schema, given: Given, lines: Sequence[str], preamble: Sequence[Mention]
+) -> list[Mention]:
+    """Return the units in the texts that may speak of an entry or a table.
+
+    The `preamble` has those of the title and the comments above all inputs.
+    """
+    own = [m for line in sorted(given.comments) for m in mentions(line, lines[line - 1])]
     for line in (*given.head, *given.rows):
         remark = re.split(r"!|\s[#%]|\s[-–]\s+(?=[^\W\d])", lines[line - 1], maxsplit=1)[1:]
-        found += mentions(line, "".join(remark))
-    # A comment below it may belong to what follows.
-    return [m._replace(subjects=()) if m.line > given.last_line else m for m in found]
+        own += mentions(line, "".join(remark))
+
+    def names(item: Value | TableSchema, mention: Mention) -> bool:
+        phrases = [meaning_of(s.removesuffix("s")) for s in mention.subjects]
+        phrases += map(meaning_of, mention.subjects)
+        return any(meaning_of(value.name) in phrases for value in getattr(item, "columns", [item]))
+
+    def may_mean_it(mention: Mention) -> bool:
+        """Return whether a text names this input, or no other."""
+        return names(given.item, mention) or not any(
+            names(i, mention) for i in schema.items().values()
+        )
+
+    # These texts only cast doubt on a value without a unit. The preamble passes into the studies
+    # that fowtio derives from this one, and a comment below may belong to what follows.
+    distant = [m for m in (*preamble, *own) if m not in own or m.line > given.last_line]
+    # A unit behind the last heading may be meant for all.
+    distant += (m for line in given.head[:1] for m in mentions(line, given.headings[-1]))
+    near = [m for m in own if m not in distant]
+    return near + [m._replace(subjects=()) for m in distant if may_mean_it(m)]
 
 
 def _entry_text(given: Given, text: str, texts: Sequence[Mention], contents: Contents) -> str:
@@ -101,13 +125,18 @@ def _entry_text(given: Given, text: str, texts: Sequence[Mention], contents: Con
         return written
     wanted = item.kind.unit
     description = "".join(re.split(rf"(?i)\s{item.name}\b", text, maxsplit=1)[1:])
-    described = list(mentions(given.line, description))
+    # It may also begin with the unit, or be nothing else.
+    described = list(
+        mentions(given.line, re.sub(r"^[-–!#\s]+(?!min\b|[-–!#\s])", ": ", description))
+    )
     described = [m for m in described if m.sign] or described
     fitting = [m for m in described if conversion(m.unit, wanted)]
     # A description may speak of other quantities, but not in the place of its unit.
     is_composite = wanted and not is_unit(wanted)
     misfits = [m for m in described if m not in fitting]
-    in_place = [m for m in misfits if m.sign in ("(", "[") or (m.sign and not any(m.subjects))]
+    in_place = [
+        m for m in misfits if m.is_last or m.sign in ("(", "[") or (wanted and m.sign == ":")
+    ]
     misfits = misfits if is_composite else [] if fitting else in_place
     try:
         if len({conversion(m.unit, wanted) for m in fitting}) > 1:
@@ -156,8 +185,9 @@ def _read_table(
     rows = sorted(line for line in (*given.head, *given.rows) if line > layout.start)
     try:
         table = table_in(Sheet(path=contents.path, lines=own), layout, rows, schema.unit_of)
-        table = completed(table, schema.unit_of, texts=texts)
+        table = completed(table, schema.unit_of, meaning_of, texts)
         columns = named_columns(table, schema.column, schema)
+        _refuse_doubtful_rows(schema, columns, texts)
     except FormatError as error:
         contents.problem(schema.key, error.text, error.line)
         return
@@ -173,6 +203,26 @@ def _read_table(
                 words = f"{name} may be a fraction or in per cent; write (fraction) or (%) for (-)"
                 contents.problem(schema.key, words, layout.start)
     columns.store(schema, contents)
+
+
+def _refuse_doubtful_rows(
+    schema: TableSchema, columns: NamedColumns, texts: Sequence[Mention]
+) -> None:
+    """Raise FormatError if a text may give another unit to a number whose row decides its unit."""
+    known = {name: column for name in columns.cells if (column := schema.column(name))}
+    for k, line in enumerate(columns.lines if texts else ()):
+        row = {column.key: columns.cells[name][k] for name, column in known.items()}
+        near = [m for m in texts if m.line == line or m.line not in columns.lines]
+        for name, column in known.items():
+            cell, wanted = row[column.key], schema.unit_in_row(column, row)
+            has_unit = columns.units[name].strip("-*") or number_and_unit(cell)[1]
+            if wanted != column.kind.unit and re.match(r"[-+]?\.?\d", cell) and not has_unit:
+                try:
+                    stated_unit(name, "", wanted, near, lambda phrase: False)
+                except UnitConflict as conflict:
+                    hint = f'{conflict}. Write it with the number, as in "{cell} {wanted}"'
+                    found = f"{conflict.mention.unit} in line {conflict.mention.line}"
+                    raise columns.table.error(line, f"a unit for {name}", found, hint) from None
 
 
 def _quoted(cell: str) -> str:

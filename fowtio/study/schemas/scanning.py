@@ -68,7 +68,7 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
     given: dict[str, Given] = {}
     table: Given | None = None  # to which further rows may belong
     comments: set[int] = set()  # of the present section
-    last_rule, ended = 0, False
+    last_input, last_rule, ended = 0, 0, False
 
     def add(item: Value | TableSchema, line: int, written: str | None) -> Given:
         # The entries of a section share its comments, also those below them.
@@ -87,7 +87,11 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
                 title = text.strip(" \t-=*").upper()
                 if table and title in titles and title != getattr(table.item, "title", ""):
                     table = None
-                comments, last_rule = set(), line
+                # The comments directly above a rule may belong to its section.
+                comments, last_rule = (
+                    {k for k in comments if k > last_input and k > last_rule},
+                    line,
+                )
             comments.add(line)
             if table and last_rule < table.last_line:
                 table.comments.add(line)
@@ -95,6 +99,7 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
                 advice = f'If it is a row, write "{cells[0]}"; otherwise put a blank after its sign'
                 log.warning(f"{contents.path}, line {line} is left out as a comment. {advice}.")
             continue
+        last_input = line
         # As in OpenFAST's files, any words may follow END, unless they make it a row.
         if _END.match(text) or (cells[0] == "END" and len(cells) != width):
             table, ended = None, True
@@ -137,7 +142,7 @@ def without_comment(line: str) -> str:
 
 def head_text(line: str) -> str:
     """Return a line of headings or units with blanks between its cells."""
-    return re.sub(r"""[,"']""", " ", without_comment(line)).expandtabs()
+    return re.sub(r""",|(?<![(\[])["'](?![)\]])""", " ", without_comment(line)).expandtabs()
 
 
 def unquoted(token: str) -> str:
@@ -216,7 +221,13 @@ def _add_line(table: Given, line: int, text: str, contents: Contents) -> None:
 
     values = {*contents.blank, *(word for c in table.item.columns for word in c.kind.options)}
     is_words = is_subheading(" ".join(cells)) or (len(cells) == 1 and REMARK.match(cells[0]))
-    if is_words and len(cells) != width and values.isdisjoint(map(str.lower, cells[1:])):
+    columns = (table.item.column(split_unit(heading)[0]) for heading in table.headings[1:])
+    has_numbers = any(column and column.kind.expected.startswith("a number") for column in columns)
+    if (
+        is_words
+        and (has_numbers or len(cells) != width)
+        and values.isdisjoint(map(str.lower, cells[1:]))
+    ):
         table.comments.add(line)
         return
     first, *others = cells[width:] or ["#"]
@@ -247,6 +258,8 @@ def _note_stray_line(
         log.warning(f"{contents.path}, line {line} is below END, and is ignored: {text.strip()}")
     elif ended:
         contents.problem(name, "this line is below END; move it up, or put ! before it", line)
+    elif named and not name and is_subheading(text) and len(cells) > 3:
+        contents.problem("", "this is no input; put ! before a comment", line)
     elif named and not name and (len(named[0]) < 3 or is_number(cells[0])):
         contents.unknown(schema, named[1], line)
     elif name or (begins_with_number and numbers < 2):

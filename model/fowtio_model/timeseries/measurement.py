@@ -15,6 +15,7 @@ from fowtio_model import fourier
 from fowtio_model.conventions import unit_vector
 from fowtio_model.environment.airy import wavenumber
 
+_JUMP = 10.0  # median steps of a signal; of a Gaussian one, that is 6.7 σ of its steps
 GAP = 3.5  # usual steps; a longer step is a gap
 PERIODS_PER_SEGMENT = 32  # resolves a JONSWAP peak, whose width is a fifth of its frequency
 
@@ -37,6 +38,21 @@ def resample(wanted: np.ndarray, time: np.ndarray, values: np.ndarray) -> np.nda
     return np.where(
         in_gap, np.interp(wanted, time, values), scipy.interpolate.CubicSpline(time, values)(wanted)
     )
+
+
+def dropouts(values: np.ndarray) -> np.ndarray:
+    """Return the first and last index (runs, 2) of the runs in which a signal (n,) has dropped out.
+
+    A sensor that loses its target repeats its last value, or gives zero. The signal then stands
+    still within the record, and jumps at one end of that run.
+    """
+    steps = np.abs(np.diff(values))
+    runs = np.flatnonzero(np.diff(steps == 0, prepend=False, append=False)).reshape(-1, 2)
+    first, last = runs.T
+    runs = runs[(first > 0) & (last < len(steps)) & (last - first >= 2)]
+    if not len(runs) or not (usual_step := np.median(steps)) > 0:  # as of a switch
+        return runs[:0]
+    return runs[np.maximum(steps[runs[:, 0] - 1], steps[runs[:, 1]]) > _JUMP * usual_step]
 
 
 def displacement_by(rotation: np.ndarray, point: Sequence[float]) -> np.ndarray:

@@ -15,7 +15,8 @@ import xlsxwriter
 import fowtio
 from fowtio.cli.inspection import inspection_document
 from fowtio.errors import FowtioError
-from fowtio.formats.metocean.record import metocean_problems, read_metocean
+from fowtio.formats.metocean.columns import measurement_height
+from fowtio.formats.metocean.record import metocean_problems, read_metocean, write_metocean
 from fowtio.lifetime.moorings.settings import read_line_strength
 from fowtio.lifetime.sources import read_cases
 
@@ -422,6 +423,27 @@ def test_a_hindcast_may_have_groups_of_headings_and_compass_points(tmp_path, sep
     )
 
 
+def test_the_comments_of_a_hindcast_count_and_a_conversion_keeps_its_height(tmp_path):
+    comments = "# mwd: mean wave direction, towards (deg)\n# missing value: 9.99\n"
+    rows = "time,Wind speed at 330 ft,Hs,mwd\n2020-01-01,8,2,90\n2020-01-02,9,9.99,90\n"
+    (tmp_path / "a.csv").write_text(comments + rows)
+    record = read_metocean(tmp_path / "a.csv")
+    np.testing.assert_allclose(record["wave_heading"], 0, atol=1e-12)  # towards the east
+    np.testing.assert_array_equal(record["significant_height"], [2, np.nan])
+    converted = read_metocean(write_metocean(record, tmp_path / "b.csv"))
+    assert measurement_height(converted.column_name("wind_speed")) == pytest.approx(330 * FOOT)
+
+
+def test_a_note_on_a_cell_and_a_merged_number_are_not_passed_over(tmp_path):
+    book = book_of(data=[["Name", "WindSpeed", "Hs", "Tp"], ["a", 8, 2, 9], [6.1]])
+    book.active.merge_cells("A3:D3")
+    with pytest.raises(FowtioError, match="line 3: WindSpeed is missing"):
+        load_cases(saved(tmp_path, book))
+    book.active["C1"].comment = openpyxl.comments.Comment("in feet", "")
+    with pytest.raises(FowtioError, match="Hs may be in m or in feet"):
+        load_cases(saved(tmp_path, book))
+
+
 def test_comments_do_not_decide_the_separator(tmp_path):
     """Norkyst describes each of its many columns in a comment with semicolons."""
     legend = [f"#salt_{k}m;sea_water_salinity;salinity;0.001" for k in range(250)]
@@ -544,6 +566,9 @@ def test_names_and_comments(tmp_path, rows, names, warns):
         ("Hs/Tp,,6,8\n1,2,10,20\n1,3,5,5", "line 3: expected one column of classes"),
         ("Hs/Tp,6,8\n1,10,20\n2,5,5\n,40,25", "line 4: expected a class"),
         ("Hs/Tp,6,8\n<1,10,20\n<2,30,45\n<3,40,60", "look cumulative"),
+        ("Gamma,3.3\nWindSpeed,Hs,Tp\n8,2,7", "line 1: expected no input above the headings"),
+        ("Name,WindSpeed,Hs,Tp\na,8,2,7\nb,10,4,9\nMean,9,3,8", "line 4: .*Mean of the rows"),
+        ("WindSpeed,Hs,Tp,Remarks\n8,2,7,Hs in ft", "line 2: .*one unit for Hs"),
         ("WindSpeed,Hs,Tp,Tz\n8,2,7,9", "line 2: expected a Tp of 1 to 3 times Tz"),
         ("WindSpeed,Hs,Tp\n8,2,9\nWindSpeed,Tp,Hs\n8,9,2", "line 3: expected the headings"),
         ("Name,WindSpeed,Hs,Tp\nDLC6.1,0,9,13\nDLC6.1,0,9,14", r"line 3: .*\+DLC6.1"),

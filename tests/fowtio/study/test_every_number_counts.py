@@ -200,6 +200,9 @@ def study(tmp_path, body, title="A title"):
         "Name Hs_ft Tp\na 10 9",
         "Name Hs Tp\na 10ft 9",
         'Name Hs Tp\n(-) (m) (s)\na "10 ft" 9',
+        "! Wave heights in feet\n--- LOAD CASES ---\nName Hs Tp\na 10 9",
+        "! Hs and WaterLevel in ft\nName Hs Tp WaterLevel\na 10 9 1",
+        "Name Hs Tp\n(-) (') (s)\nMild and calm\na 10 9",
         "! Hs in feet\nName Hs Tp\na 10 9",
         "--- LOAD CASES, Hs in ft ---\nName Hs Tp\na 10 9",
         "Name Hs Tp ! Hs: ft\na 10 9",
@@ -220,6 +223,7 @@ def test_a_unit_of_a_column_is_applied(tmp_path, table):
         "500 WtrDpth ! in feet",
         "500 WtrDpth - feet below the sea level",
         '"500 ft" WtrDpth',
+        "6000 WtrDpth - depth, inches",
         "! WtrDpth in ft\n500 WtrDpth",
         "152.4 WtrDpth - 500 ft, converted from feet (m)",
     ],
@@ -247,12 +251,24 @@ def test_a_unit_of_an_entry_is_applied(tmp_path, entry):
         ("! all in ft\nName Hs Tp\n(-) (m) (s)\na 2 9", "line 3: .*one unit for Hs"),
         ("Name Hs Tp\na 2 9\n--- Hs in ft ---\nb 20 9", "line 5: .*one unit for Hs"),
         ("Name Hs Tp\na 2 9\n! Hs in ft", "line 5: .*one unit for Hs"),
-        ("! X, Y and Z in ft\nName X Y Z\na 1 2 3", "line 3: .*X may be in m or in ft"),
+        ("! Z in ft\nName X Y Z\na 1 2 3", "line 3: .*X may be in m or in ft"),
         ("Name WindSpeed Turbulence\n(-) (m/s) (-)\na 8 0.14", "line 4: .*fraction or in per"),
         ("--- MODEL, all in feet ---\n500 WtrDpth", "line 4: WtrDpth may be in m or in feet"),
         ("500 WtrDpth - depth (s)", r"line 3: WtrDpth is in \[s\]"),
         ("500 WtrDpth - depth (m) ! in ft", "line 3: WtrDpth may be in m or in ft"),
         ('"1 1 1 1 1 1" AddBLin - in kN s/m', "line 3: AddBLin is in"),
+        ('"6.5 27" TowerBsTube - (m, mm)', "line 3: TowerBsTube may be in m or in mm"),
+        ("13473 PtfmMass - (1000 kg)", "line 3: PtfmMass is in"),
+        ("13473 PtfmMass - short tons", "line 3: PtfmMass is in"),
+        ("10 OffsetLimit - % of the depth", "line 3: OffsetLimit is in"),
+        ('! all in kN\n"1 1 1 1 1 1" AddBLin', "line 4: AddBLin may be in"),
+        ("! Hs in ft\n60 NFreq\n--- LOAD CASES ---\nName Hs Tp\na 2 9", "line 3: .*Hs may be"),
+        ("! US units\nName Hs Tp\na 2 9", "line 3: .*Hs may be"),
+        ("Name X Y Z (ft)\na 1 2 3", "line 3: .*X may be"),
+        ("Name Hs Tp\n(-) (m2) (s)\na 2 9", "line 4: Hs is in"),
+        ("! masses in t\nVariant Input Value\na NacMass 260", "line 5: .*kg or in t"),
+        ("Variant Input Value\na UnstrLen 2750 ! ft", "line 4: .*m or in ft"),
+        ("Name Hs Tp\nstorm 2 9\n+swell 6 12", "line 5: .*no load case 'swell'"),
         ("200 WtrDpth 300", "line 3: a number follows"),
         ("Variant Input Value Factor\n(-) (-) (ft) (-)\na NacMass 260 -", "line 4: Value is in"),
         ("Name Hs Tp\nstorm 2 9\nstorm 6 12", r"line 5: line 4 .*storm-2.*\+storm"),
@@ -269,6 +285,8 @@ def test_the_title_of_a_study_holds_no_input(tmp_path):
         study(tmp_path, "60 NFreq", title="200 WtrDpth")
     with pytest.raises(FowtioError, match=r"line 2: .*Hs may be in m or in feet"):
         study(tmp_path, "Name Hs Tp\na 2 9", title="Wave heights in feet")
+    assert study(tmp_path, "200 WtrDpth", title="Wave heights in feet").parts.depth == 200
+    assert study(tmp_path, "3 Duration - hours").settings.duration == 10800
     assert study(tmp_path, "Name Hs Tp\na 2 9", title="In 650 ft of water, at 50 knots").cases
 
 
@@ -302,6 +320,8 @@ def table(tmp_path, text):
         "WindSpeed,Hs,Tp,WaveDir\n20 kn,10 ft,9 s,0°",
         "WindSpeed (kn);Hs;Tp;Tz\n20;10,0 ft;9;7",
         "Wave heights in feet\nHs / Tp U=20 kn,9\n10,1",
+        "Hs / Tp U=20 kn,9 s\n9-11 ft,1",
+        "Water depth,3000,ft\nWindSpeed (kn),Hs,Tp\n20,3.048,9",
         "# wind in knots\nHs (ft) / Tp U=20,9\n10,1",
     ],
 )

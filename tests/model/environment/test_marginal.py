@@ -1,5 +1,7 @@
 """One variable of a joint distribution alone, against closed forms and draws."""
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 from scipy.special import gamma, ndtr
@@ -7,6 +9,7 @@ from scipy.special import gamma, ndtr
 from fowtio.lifetime.site import load_site
 from fowtio_model.environment.metocean.contours import reliability_index
 from fowtio_model.environment.metocean.joint_distribution import (
+    JointDistribution,
     marginal_mean,
     marginal_return_value,
     sample,
@@ -39,3 +42,13 @@ def test_conditional_variables_agree_with_draws(name):
     beyond = (draws > marginal_return_value(site, name, 3.0)).sum()
     expected = count * ndtr(-3.0)
     assert beyond == pytest.approx(expected, abs=5 * expected**0.5)
+
+
+def test_a_shape_that_vanishes_in_the_rarest_wind_does_not_spoil_the_mean():
+    """A fit may give 2.7 - 2e-5 U^3.1, which is zero at 45 m/s."""
+    wind, height, _ = load_site("tuscany").model.variables
+    shape = replace(height.parameters["shape"], form="power", coefficients=(2.7, -2e-5, 3.1))
+    height = replace(height, parameters={**height.parameters, "shape": shape})
+    site = JointDistribution(variables=(wind, height))
+    draws = sample(site, 100_000, np.random.default_rng(1))[:, 1]
+    assert marginal_mean(site, "significant_height") == pytest.approx(draws.mean(), rel=0.01)

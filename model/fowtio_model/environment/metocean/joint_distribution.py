@@ -32,6 +32,8 @@ FAMILIES = {
 WIND, HEIGHT, PERIOD = "wind_speed", "significant_height", "peak_period"
 UNITS = {WIND: "m/s", HEIGHT: "m", PERIOD: "s", "zero_crossing_period": "s", "turbulence": "m/s"}
 _TINY = np.finfo(float).tiny
+_RAREST_FOR_MEAN = 1e-6  # probability of a node of the quadrature
+_LARGEST = 1e6  # of a return value, in any unit
 _NORMAL = np.linspace(-8.0, 8.0, 161)
 _WEIGHT = np.exp(-0.5 * _NORMAL**2) * (_NORMAL[1] - _NORMAL[0]) / np.sqrt(2 * np.pi)
 """Standard normal variables and their probabilities; the sum of a smooth function has an error
@@ -510,8 +512,11 @@ def _log_complement(t: ArrayLike) -> NDArray:
 def marginal_mean(distribution: JointDistribution, name: str) -> float:
     """Return the mean of one variable, in its unit."""
     variable, given, probability = _given_states(distribution, name)
-    values = variable_from_normal(variable, _NORMAL[:, None], given)
-    return float(_WEIGHT @ (values * np.ones_like(probability)) @ probability)
+    # Fitted parameters may leave their range in states that are too rare to matter for a mean.
+    usual = probability > _RAREST_FOR_MEAN
+    given = None if given is None else given[usual]
+    values = variable_from_normal(variable, _NORMAL[:, None], given) * np.ones(usual.sum())
+    return float(np.average(_WEIGHT @ values, weights=probability[usual]))
 
 
 def marginal_return_value(distribution: JointDistribution, name: str, beta: float) -> float:
@@ -529,7 +534,7 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
     Returns
     -------
     float
-        In the unit of the variable.
+        In the unit of the variable. NaN if the fitted parameters leave their range before then.
     """
     # `given` and `probability` are a quadrature rule over the variable that this one depends on.
     variable, given, probability = _given_states(distribution, name)
@@ -547,9 +552,10 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
         low, high = float(np.min(conditional)), float(np.max(conditional))
         if low == high:
             return low
-        return float(
-            np.sinh(scipy.optimize.brentq(excess, np.arcsinh(low), np.arcsinh(high), xtol=1e-11))
-        )
+        bracket = np.arcsinh([low, min(high, _LARGEST)])
+        if excess(bracket[0]) * excess(bracket[1]) > 0:
+            return np.nan
+        return float(np.sinh(scipy.optimize.brentq(excess, *bracket, xtol=1e-11)))
 
 
 def _given_states(
@@ -569,5 +575,6 @@ def _given_states(
     normal = np.stack(np.meshgrid(*[_NORMAL] * index, indexing="ij"), axis=-1).reshape(-1, index)
     probability = np.stack(np.meshgrid(*[_WEIGHT] * index, indexing="ij"), axis=-1).prod(axis=-1)
     before = JointDistribution(variables=distribution.variables[:index])
-    states = to_physical(before, normal)
+    with np.errstate(over="ignore"):  # in the rarest states
+        states = to_physical(before, normal)
     return variable, states[:, distribution.index(variable.given[0])], probability.ravel()
