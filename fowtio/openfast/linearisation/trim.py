@@ -398,8 +398,7 @@ def _set_linearisation(job: Job, duration: float) -> None:
         "TrimTol": 1e30 if turning else NEGLIGIBLE,
         "TMax": 4 * _revolution(job.start) or duration,
         "NLinTimes": job.azimuths if turning else 1,
-        # 1 gives the standard inputs. 2 adds the load inputs, from which the mass matrix follows.
-        "LinInputs": 1 if turning else 2,
+        "LinInputs": 2,  # with the load inputs, from which the mass matrix follows
         # The tower gets twice as much, because the top mass adds to its modal mass.
         "Twr_Kdmp": f"{2 * damping_per_mass * tower_node_mass:.3g}",
         "Bld_Kdmp": f"{damping_per_mass * outer_node_mass:.3g}",

@@ -16,8 +16,13 @@ _HORIZONTAL, _TILTS, _YAW = [0, 1], slice(3, 5), 5
 
 def stated_stiffness(both: Counterpart) -> np.ndarray | None:
     """Return what the load inputs of HydroDyn's body give beyond the model (6, 6), or None."""
-    body = both.system.body_stiffness
-    return None if body is None else body - both.body.stiffness
+    if both.system.body_stiffness is None:
+        return None
+    stiffness = both.system.body_stiffness - both.body.stiffness
+    # The files do not give the moments per translation. Springs are symmetric in these terms,
+    # whereas the hydrostatics of a panel code need not be.
+    stiffness[3:, :3] = stiffness[:3, 3:].T
+    return stiffness
 
 
 def additional_stiffness(both: Counterpart, *, has_same_lines: bool) -> np.ndarray:

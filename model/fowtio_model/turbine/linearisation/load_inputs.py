@@ -106,8 +106,9 @@ class LoadInputs:
 
             accelerations by the couples = M⁻¹[:, tower] slopes.
 
-        The six platform rows of this equation give the slopes, because M⁻¹[:6, tower] is known from
-        the symmetry of M⁻¹. All rows together then give M⁻¹[:, tower].
+        The six platform rows of this equation give the slopes, and all rows then give M⁻¹[:, tower].
+        The added mass of a panel code is not quite symmetric, but all of M outside the platform's
+        block is. With W = M⁻¹[:6, :6], the platform rows are therefore W (M⁻¹[tower, :6] W⁻¹)ᵀ.
 
         Only the columns of platform and tower are those of the true M⁻¹, so the result is valid for
         loads on these DOFs alone. The other columns make it invertible. The rows of its inverse are
@@ -121,7 +122,8 @@ class LoadInputs:
             couples = self._couples(loaded_body, reaction="Platform")
             # The weights make translations and rotations comparable in the least squares.
             weights = np.abs(np.diag(inverse))[:6, None] ** -0.5
-            slopes = np.linalg.pinv(weights * inverse[tower, :6].T) @ (weights * couples[:6])
+            platform_rows = inverse[:6, :6] @ np.linalg.solve(inverse[:6, :6].T, inverse[tower, :6].T)
+            slopes = np.linalg.pinv(weights * platform_rows) @ (weights * couples[:6])
             inverse[:, tower] = couples @ np.linalg.pinv(slopes)
 
         # The torque of the yaw drive or the generator acts on its own DOF alone. Scaling its column
@@ -137,19 +139,24 @@ class LoadInputs:
     def mass_rows(self) -> NDArray:
         """The rows (6 + tower modes, dofs) of the mass matrix M for platform and tower.
 
-        Each column of `responses` is the acceleration a under a known load f, so that M a = f. The
-        first loads are unit loads on each platform motion and tower mode. The others act within
-        rotor and nacelle, and do no work on platform and tower. The wanted rows thus satisfy
-        rows @ responses = [I, 0], which the first rows of the pseudo-inverse solve.
+        Their first columns M_r belong to platform and tower, and the others M_b to the rotor. Unit
+        loads on platform and tower give M_r W_r + M_b W_b = I, with the accelerations W. Loads
+        within rotor and nacelle do no work on them, and give M_r a_r + M_b a_b = 0. The first
+        equation holds exactly, and the second by least squares, because its rounding errors would
+        otherwise outweigh the small accelerations of a heavy floater.
         """
         rigid = len(self.point)  # the number of platform motions and tower modes
-        responses = self.inverse_mass[:, :rigid]
-        if len(self.dofs) > rigid:
-            # The internal loads are the torques of yaw drive and generator, and moments on blades
-            # and hub that react on the nacelle.
-            drives = [self.accelerations(_DRIVES[dof]) for dof in self.dofs if dof in _DRIVES]
-            responses = np.hstack([responses, self._couples(r"(Blade \d|Hub)", "Nacelle"), *drives])
-        return np.linalg.pinv(responses)[:rigid]
+        of_rigid, of_rotor = np.vsplit(self.inverse_mass[:, :rigid], [rigid])
+        with_free_rotor = np.linalg.inv(of_rigid)
+        if len(self.dofs) == rigid:
+            return with_free_rotor
+        # The internal loads are the torques of yaw drive and generator, and moments on blades and
+        # hub that react on the nacelle.
+        drives = [self.accelerations(_DRIVES[dof]) for dof in self.dofs if dof in _DRIVES]
+        internal = np.hstack([self._couples(r"(Blade \d|Hub)", "Nacelle"), *drives])
+        loads = with_free_rotor @ internal[:rigid]
+        coupling = -loads @ np.linalg.pinv(internal[rigid:] - of_rotor @ loads)  # M_b
+        return np.hstack([with_free_rotor - coupling @ of_rotor @ with_free_rotor, coupling])
 
     @cached_property
     def mass(self) -> NDArray:
@@ -180,16 +187,27 @@ class LoadInputs:
     def body_position(self) -> NDArray | None:
         """The position (3,) of HydroDyn's potential-flow body [m]; None unless it has just one.
 
-        Its added mass is symmetric about its own point. At the position r, the forces F that resist
-        a translation have the further moments r × F, which give r by least squares.
+        The mass matrix is M = S + Tᵀ A T, where T(r) gives the motion of the body at the position
+        r. Its added mass A may be unsymmetric, but the rest S is not. With W = M⁻¹[:6, :6], and the
+        accelerations E = -W Tᵀ A per unit acceleration of the body's mesh alone, W + E T(r) Wᵀ is
+        thus symmetric. This is linear in r, and is solved by least squares.
         """
         body = self._resistance("WAMIT", _ACCELERATION) if self.complete else None
         if body is None or body.shape != (6, 6):
             return None
-        forces, moments = body[:3, :3], body[3:, :3] - body[:3, 3:].T
-        if np.trace(forces) < _NO_MEMBERS * self.mass_rows[0, 0]:  # a body that only has springs
+        if np.trace(body[:3, :3]) < _NO_MEMBERS * self.mass_rows[0, 0]:  # it only has springs
             return np.zeros(3)
-        position, *_ = np.linalg.lstsq(-skew(forces.T).reshape(9, 3), moments.T.ravel())
+        inverse = self.inverse_mass[:6, :6]
+        of_mesh = self.accelerations(f"HD WAMIT [XYZ] {_ACCELERATION}")[:6]
+        scale = np.sqrt(np.outer(np.diag(inverse), np.diag(inverse)))
+
+        def asymmetry(matrix: NDArray) -> NDArray:
+            return ((matrix - matrix.T) / scale).ravel()
+
+        # A rotation θ moves the body by θ × r = -skew(r) θ.
+        at_reference = asymmetry(inverse - of_mesh @ inverse.T)
+        per_metre = [asymmetry(of_mesh[:, :3] @ axis @ inverse[:, 3:].T) for axis in skew(np.eye(3))]
+        position, *_ = np.linalg.lstsq(np.transpose(per_metre), -at_reference)
         position = self.axes.T @ position
         return np.where(np.abs(position) < SAME_POINT, 0.0, position.round(2))
 
@@ -200,13 +218,13 @@ class LoadInputs:
 
     @cached_property
     def body_stiffness(self) -> NDArray | None:
-        """The sum (6, 6) of hydrostatics and AddCLin about the `body_position`; or None."""
+        """The sum (6, 6) of hydrostatics and AddCLin about the `body_position`; or None.
+
+        The moments per translation are no stiffness: moving the mesh alone gives buoyancy a lever.
+        """
         if self.body_position is None:
             return None
-        stiffness = self._of_body("(translation displacement|orientation)")
-        # A translation of the mesh alone gives the buoyancy a lever, so symmetry gives these terms.
-        stiffness[3:, :3] = stiffness[:3, 3:].T
-        return stiffness
+        return self._of_body("(translation displacement|orientation)")
 
     def _of_body(self, motion: str) -> NDArray:
         """Return the `_resistance` (6, 6) of the potential-flow body, about its own point."""
