@@ -9,6 +9,7 @@ Theory: docs/theory/turbine.md#linearisation-files
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from typing import Any
 
@@ -160,9 +161,19 @@ class LoadInputs:
 
     @cached_property
     def mass(self) -> NDArray:
-        """M (dofs, dofs), whose rows above the tower are combinations of the rotor's equations."""
-        rotor_rows = np.linalg.inv(self.inverse_mass)[len(self.point) :]
-        return np.vstack([self.mass_rows, rotor_rows])
+        """M (dofs, dofs), whose rows above the tower are combinations of the rotor's equations.
+
+        These rows are scaled so that they couple to platform and tower as strongly as the true
+        columns do. The diagonal then has about the modal masses, by whose energy modes are named.
+        """
+        rigid = len(self.point)
+        rotor_rows = np.linalg.inv(self.inverse_mass)[rigid:]
+        weights = 1 / np.diag(self.mass_rows)  # make translations and rotations comparable
+        modes = np.array([re.sub(r"blade\d_", "", dof) for dof in self.dofs[rigid:]], dtype=str)
+        is_same_mode = modes[:, None] == modes  # all blades get one scale
+        of_columns = is_same_mode @ (weights @ self.mass_rows[:, rigid:] ** 2)
+        of_rows = is_same_mode @ (rotor_rows[:, :rigid] ** 2 @ weights)
+        return np.vstack([self.mass_rows, np.sqrt(of_columns / of_rows)[:, None] * rotor_rows])
 
     @cached_property
     def added_mass(self) -> NDArray | None:
