@@ -12,6 +12,7 @@ import scipy
 from fowtio.analysis.model import Model
 from fowtio.errors import FormatError
 from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.building.parts import MOORINGS, mooring_format
 from fowtio.study.turbine.lin_files import LinFiles
@@ -31,6 +32,9 @@ from fowtio_model.turbine.linearisation.load_inputs import SAME_POINT
 from fowtio_model.turbine.linearisation.turbine import mechanical_dofs
 
 OF_MASS_MATRIX = "the mass matrix"
+SAME_TABLE = 0.005  # relative, of the added mass; files with four digits leave up to 0.002
+_LEAST_ADDED_MASS = 0.02  # of the whole mass; a spar has none in yaw
+_WATER_DENSITIES = (990.0, 1040.0)  # kg/m³, from a warm basin to a salty sea
 _ABYSS = 2e4  # m; an anchor that a file puts on the seabed of its deck then lies below all others
 _BELOW_FAIRLEADS = 1.2  # the least depth of an anchor on the seabed, over that of the fairleads
 _SAME_DEPTH = 0.1  # relative; panels change the wavenumber by 2 %, and so the depth by 4 %
@@ -59,8 +63,64 @@ def reference_of_linearisations(
     return None
 
 
+class TableFit(NamedTuple):
+    """How a table of added mass compares with the added mass in a linearisation.
+
+    Attributes
+    ----------
+    length, density : float
+        WAMIT's length scale [m] and the water density [kg/m³] with which the table fits best.
+    misfit : float
+        The largest relative difference that remains on the diagonal.
+    """
+
+    length: float
+    density: float
+    misfit: float
+    source: str
+
+
+def table_fit(linearisations: Sequence[LinFiles], path: Path) -> TableFit | None:
+    """Compare a file of coefficients with the linearised body; None if there is none to compare.
+
+    WAMIT's tables state neither density ρ nor length scale L. They give the added mass over ρ L³ in
+    translations, and over ρ L⁵ in rotations, which determines both.
+    """
+    rows = (row for row in linearisations if row.inputs.body_mass is not None)
+    if (row := min(rows, key=lambda row: row.entry.wind_speed, default=None)) is None:
+        return None
+    assert row.inputs.body_mass is not None
+    linearised = np.diag(row.inputs.body_mass)
+    matters = linearised > _LEAST_ADDED_MASS * np.diag(row.inputs.mass_rows)[:6]
+    is_rotation = (np.arange(6) > 2)[matters]
+    if is_rotation.all() or not is_rotation.any():
+        return None
+    try:
+        hydro = read_hydro(path)
+    except FormatError:
+        return None
+    ratios = linearised[matters] / np.diag(infinite_added_mass(hydro))[matters].clip(1e-30)
+
+    length, density = 1.0, hydro.density
+    if "length" in hydro_options(path):
+        of_mass, of_inertia = ratios[~is_rotation].mean(), ratios[is_rotation].mean()
+        length = np.sqrt(of_inertia / of_mass)
+        # The usual values are kept if the digits of the files allow them.
+        if abs(of_mass / length**3 - 1) < SAME_TABLE:
+            length = np.cbrt(of_mass)
+        length = 1.0 if abs(length - 1) < SAME_TABLE / 3 else float(f"{length:.5g}")
+        if abs(of_mass / length**3 - 1) > SAME_TABLE:
+            density = float(np.clip(round(density * of_mass / length**3), *_WATER_DENSITIES))
+    scale = density / hydro.density * length ** (3 + 2 * is_rotation)
+    misfit = float(np.abs(ratios / scale - 1).max())
+    return TableFit(length, density, misfit, f"the added mass in {row.name}")
+
+
 def platform_of_linearisations(
-    linearisations: Sequence[LinFiles], hydro: HydroCoefficients, reference_point: np.ndarray
+    linearisations: Sequence[LinFiles],
+    hydro: HydroCoefficients | None,
+    reference_point: np.ndarray,
+    gravity: float,
 ) -> Sourced | None:
     """Return the platform that linearisations contain, as a `RigidBody`; None if they do not tell.
 
@@ -70,17 +130,17 @@ def platform_of_linearisations(
     for files in sorted(linearisations, key=lambda files: files.entry.wind_speed):
         inputs = files.inputs
         geometry = inputs.geometry()
-        if "tip_radius" not in geometry or files.mass is None:
+        added = inputs.added_mass
+        if added is None and hydro is not None:
+            added = move_matrix(infinite_added_mass(hydro), reference_point)
+            added *= files.links("HydroDyn")
+        if "tip_radius" not in geometry or files.mass is None or added is None:
             continue
-        structure = TurbineGeometry(**geometry).structure(hydro.gravity)
+        structure = TurbineGeometry(**geometry).structure(gravity)
         turbine = inputs.mass_above(structure.tower.base_height)
         if np.isnan(turbine[[0, 4], [0, 4]]).any():
             continue
         turbine = by_symmetry(np.nan_to_num(turbine), np.isfinite(np.diag(turbine)), structure)
-        added = inputs.added_mass
-        if added is None:
-            added = move_matrix(infinite_added_mass(hydro), reference_point)
-            added *= files.links("HydroDyn")
         turn = platform_rotation(PLATFORM_DOFS, inputs.axes)
         matrix = turn.T @ (files.mass[:6, :6] - added) @ turn - turbine
         mass = matrix[0, 0]
@@ -90,7 +150,7 @@ def platform_of_linearisations(
             inertia = matrix[3:, 3:] + mass * skew(centre) @ skew(centre)
             # The last digit of the mass matrix can lift a spar by a decimetre, and that of the
             # buoyancy mostly by less.
-            carried = _carried_mass(files, added, hydro.gravity) - turbine[0, 0]
+            carried = _carried_mass(files, added, gravity) - turbine[0, 0]
             mass = carried if abs(carried - mass) < ROUNDING * files.mass[0, 0] else mass
             # Small products of inertia are rounding errors, or belong to the turbine.
             size = np.sqrt(np.diag(files.mass)[3:6])

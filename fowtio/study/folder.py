@@ -24,6 +24,7 @@ from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.deck.modules import read_hydrodynamics
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.format import Format, read_head
+from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.edit import named_path
 from fowtio.formats.openfast.input import OPENFAST_INPUT, InputFile, is_rule, tokens, unquote
 from fowtio.formats.openfast.linearisation import root_name
@@ -357,6 +358,9 @@ def _differ(name: str, one: Path, other: Path) -> bool:
 
 def _values(name: str, path: Path, parents: tuple[Path, ...] = ()) -> object:
     """Return the numbers and flags of a file and of those that it names, without any comments."""
+    if name == "HydroFile":  # Nemoh, for example, spreads one run over several files
+        hydro = read_hydro(path)
+        return fingerprint(hydro.added_mass, hydro.excitation, hydro.hydrostatic_stiffness)
     if name == "EDFile":  # every run has its own initial conditions
         elastodyn = read_elastodyn(path)
         return fingerprint(elastodyn.structure, elastodyn.dofs)

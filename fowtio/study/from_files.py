@@ -54,13 +54,16 @@ from fowtio.study.building.parts import (
     study_hydro,
     study_modules,
 )
+from fowtio.study.building.source import source_of
 from fowtio.study.estimates import (
     OF_MASS_MATRIX,
+    SAME_TABLE,
     Sourced,
     balanced_depth,
     depth_of_moorings,
     platform_of_linearisations,
     reference_of_linearisations,
+    table_fit,
 )
 from fowtio.study.folder import InputFolder, choice_warning, displaces_water, require_one_floater
 from fowtio.study.from_deck import (
@@ -75,6 +78,8 @@ from fowtio.study.parts import Parts
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study, load
 from fowtio.study.turbine.lin_files import LinFiles
+from fowtio.study.turbine.linearised.comparison import MASS_RTOL
+from fowtio.study.turbine.structure import without_masses
 from fowtio_model.dynamics.rigid_body import joined
 from fowtio_model.hydro.coefficients import HydroCoefficients
 from fowtio_model.hydro.evidence import depth_of_run
@@ -82,6 +87,7 @@ from fowtio_model.reuse import cached_property
 
 # The names of the mooring modules in the headers of OpenFAST's outputs, the most complete first
 _MOORING_MODULES = {MOORDYN: b"MoorDyn", MAP: b"MAP++", FEAMOORING: b"FEAM", FAST7_PLATFORM: b"(v7"}
+_SAME_HULL = 0.3  # relative; the added mass at the end of a table can be so far from its limit
 _CONSTANTS = {
     "depth": "WtrDpth",
     "density": "WtrDens",
@@ -134,7 +140,9 @@ class _Draft:
             path=self.path,
             title=f"Floating turbine from the folder {self.folder.location.resolve().name}",
             hydro=self.files.get("hydro"),
-            hydro_options=given(volume=values.get("hydro_volume")),
+            hydro_options=given(
+                volume=values.get("hydro_volume"), length=values.get("hydro_length")
+            ),
             hydro_stiffness=values.get("hydro_stiffness", Study.hydro_stiffness),
             parts=Parts(**parts),
             geometry=given(reference_point=values.get("reference_point")),
@@ -179,13 +187,14 @@ def write_files_study(
     notes = draft.folder.notes
     if primary := draft.folder.primary:
         refuse_modules(primary)
-    _choose_floater(draft)
+    _choose_hull(draft)
+    _choose_turbine(draft)
+    _omit_unusable(draft)
+    _choose_mooring(draft)
     if not (entries or any(draft.files.values())):
         expected = "a folder with linearisation (.lin), mooring or coefficient files"
         reasons = " ".join(note.message for note in notes if isinstance(note, Alert))
         raise FormatError(location, None, expected, "none", reasons)
-    _choose_turbine(draft)
-    _omit_without_wind_loads(draft)
     entries = draft.entries
     notes += [*_unused_drift_files(draft), *_moved_excitation(draft), *linearisation_notes]
 
@@ -197,7 +206,7 @@ def write_files_study(
         notes += [f"{deck.path} is a whole deck, so the study names it", *deck_notes]
     else:
         notes += draft.folder.choices
-        _add_values(draft)
+        notes += _add_values(draft)
         needed = draft.missing()
         notes += _omissions(draft)
         values = _single_file_values(draft, needed)
@@ -230,8 +239,8 @@ def is_complete(study: Path) -> bool:
 # --- the choice of files --------------------------------------------------------------------------
 
 
-def _choose_floater(draft: _Draft) -> None:
-    """Choose the files of the hydrodynamics, the sea and the moorings."""
+def _choose_hull(draft: _Draft) -> None:
+    """Choose the files of the hydrodynamics and the sea."""
     folder, files = draft.folder, draft.files
     candidates = folder.paths(HYDRODYN, FAST7_PLATFORM)
     modules: dict[Path, HydroDyn] = {}
@@ -255,12 +264,36 @@ def _choose_floater(draft: _Draft) -> None:
         sets = [file for file in sets if file.with_suffix("").resolve() not in zeros]
         _choose_coefficients(draft, sets, hydrodyn)
 
-    files["mooring"] = folder.module_file(
-        "MooringFile",
-        folder.paths(*_MOORING_MODULES),
-        lambda file: mooring_format(file).read(file),
-        lambda file: folder.was_linked(_MOORING_MODULES[folder.formats[file]]),
+
+def _choose_mooring(draft: _Draft) -> None:
+    """Choose the mooring file: one of the module that was run, and with the linearised lines."""
+    folder = draft.folder
+
+    def evidence(file: Path) -> tuple[bool, ...]:
+        kind = folder.formats[file]
+        has_rivals = len(folder.paths(kind)) > 1
+        is_linearised = has_rivals and _reproduces_floater(draft, file)
+        return *folder.was_linked(_MOORING_MODULES[kind]), is_linearised
+
+    candidates = folder.paths(*_MOORING_MODULES)
+    draft.files["mooring"] = folder.module_file(
+        "MooringFile", candidates, lambda file: mooring_format(file).read(file), evidence
     )
+
+
+def _reproduces_floater(draft: _Draft, mooring: Path) -> bool:
+    """Return whether a study with a mooring file would agree with a linearised floater."""
+    if not any(row.has_mooring_module for row in draft.linearisations):
+        return False
+    trial = replace(draft, files=draft.files | {"mooring": mooring}, values={})
+    trial.linearisations = draft.linearisations
+    try:
+        _add_values(trial)
+        source = source_of(build(trial.study))
+    except FowtioError:
+        return False
+    assert source is not None
+    return not any(isinstance(n, Alert) and n.kind == "other_floater" for n in source.notes)
 
 
 def _choose_coefficients(draft: _Draft, candidates: list[Path], hydrodyn: HydroDyn | None) -> None:
@@ -275,7 +308,12 @@ def _choose_coefficients(draft: _Draft, candidates: list[Path], hydrodyn: HydroD
         with suppress(SeveralBodies):
             read_hydro(file)
 
-    path = folder.best("HydroFile", candidates, read, lambda file: (has_its_name(file),))
+    def evidence(file: Path) -> tuple[bool, ...]:
+        fit = table_fit(draft.linearisations, file)
+        misfit = fit.misfit if fit else np.inf
+        return has_its_name(file), misfit < SAME_TABLE, misfit < _SAME_HULL
+
+    path = folder.best("HydroFile", candidates, read, evidence)
     if path is None:
         return
     if folder.formats[path] is WAMIT_RADIATION:
@@ -312,10 +350,13 @@ def _choose_turbine(draft: _Draft) -> None:
     in_wind = any(entry.wind_speed != 0 for entry in draft.entries)
     if files.get("aerodyn") and not in_wind:  # linearisations have a shear of their own
         files["inflowwind"] = choose("InflowFile", folder.paths(INFLOWWIND), INFLOWWIND.read)
-    controllers = _controller_files(draft, servodyn) if draft.can_be_controlled else []
     has_rotor = in_wind or files.get("aerodyn")
-    if not has_rotor:  # the generic rotor then needs the controller's table
-        controllers = [path for path in controllers if elastodyn and _has_rotor_table(path)]
+    can_operate = draft.can_be_controlled and (has_rotor or elastodyn)
+    controllers = _controller_files(draft, servodyn) if can_operate else []
+    if not (has_rotor and elastodyn):  # without blades, the closed loop needs a rotor table
+        lacking = [path for path in controllers if not _has_rotor_table(path)]
+        controllers = [path for path in controllers if path not in lacking]
+        folder.notes += [f"{path} is not used, for lack of its rotor table" for path in lacking]
     if controllers or (has_rotor and draft.can_be_controlled):
         files["controller"] = folder.best("ControllerFile", controllers, DISCON.read)
     if in_wind and not (files.get("aerodyn") or files.get("controller")):
@@ -358,27 +399,33 @@ def _has_rotor_table(controller: Path) -> bool:
         return True
 
 
-def _omit_without_wind_loads(draft: _Draft) -> None:
-    """Omit linearisations in wind whose surge or pitch is locked, unless blades give the loads.
+def _omit_unusable(draft: _Draft) -> None:
+    """Omit linearisations that lack the wind loads or the masses, if no other file gives these.
 
     If nothing else gives a turbine, they remain, so that the study says what they lack.
     """
-    rows = draft.linearisations
-    locked = [row for row in rows if row.lacks_wind_loads]
-    has_turbine = draft.files["elastodyn"] or len(locked) < len(rows)
-    controller = draft.files.get("controller")
-    has_table = draft.files["elastodyn"] and controller and _has_rotor_table(controller)
-    if not locked or draft.files.get("aerodyn") or has_table or not has_turbine:
-        return
-    rows[:] = [row for row in rows if row not in locked]
-    draft.entries = tuple(row.entry for row in rows)
-    if all(entry.wind_speed == 0 for entry in draft.entries):
+    rows, files = draft.linearisations, draft.files
+
+    def omit(unusable: list[LinFiles], reason: str, remedy: str) -> None:
+        if unusable and (files["elastodyn"] or len(unusable) < len(rows)):
+            rows[:] = [row for row in rows if row not in unusable]
+            text = f"The study omits {first_few(row.name for row in unusable)}: {reason}."
+            draft.folder.notes.append(choice_warning(text, remedy))
+
+    controller = files.get("controller")
+    has_table = files["elastodyn"] and controller and _has_rotor_table(controller)
+    if not (files.get("aerodyn") or has_table):
+        remedy = "For the wind loads, add AeroDyn's files, or linearise with both motions free."
+        omit([row for row in rows if row.lacks_wind_loads], "surge or pitch is locked", remedy)
+    if not (files["elastodyn"] or any(row.entry.deck for row in rows)):
+        remedy = "Add ElastoDyn's files, or linearise with LinInputs 2 and six platform motions."
+        omit(without_masses(rows), "no file gives their mass matrix", remedy)
+
+    if len(rows) < len(draft.entries) and all(row.entry.wind_speed == 0 for row in rows):
         for name in ("controller", "thrust_table"):
-            if unused := draft.files.pop(name, None):
+            if unused := files.pop(name, None):
                 draft.folder.notes.append(f"{unused} is not used, for lack of wind loads")
-    text = f"The study omits {first_few(row.name for row in locked)}: surge or pitch is locked."
-    remedy = "For the wind loads, add AeroDyn's files, or linearise with both motions free."
-    draft.folder.notes.append(choice_warning(text, remedy))
+    draft.entries = tuple(row.entry for row in rows)
 
 
 def _elastodyn_files(draft: _Draft) -> list[Path]:
@@ -513,8 +560,8 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
 # --- values that the chosen files leave open ------------------------------------------------------
 
 
-def _add_values(draft: _Draft) -> None:
-    """Add the constants of the primary file, and the platform and the depth if they are missing."""
+def _add_values(draft: _Draft) -> list[str | Alert]:
+    """Add the constants of the primary file and all values that the files imply; return notes."""
     folder = draft.folder
     modules = study_modules(draft.study)
     for primary in [folder.primary] if folder.primary else folder.primaries[:1]:
@@ -527,21 +574,39 @@ def _add_values(draft: _Draft) -> None:
     if "WtrDpth" in draft.missing() and mooring and (depth := depth_of_moorings(mooring)):
         draft.values["depth"] = depth
 
-    _add_values_of_listing(draft)
+    _add_scale_of_tables(draft, has_density=bool(modules.sea and modules.sea.density))
 
     if not draft.files.get("elastodyn"):
         point = reference_of_linearisations(draft.linearisations, modules.hydrodyn)
         draft.values |= {"reference_point": point} if point else {}
-    if "PtfmMass" in draft.missing() and (platform := _platform(draft)):
+    if platform := _platform(draft):
         for name in ("mass", "centre", "inertia"):
             rounded = _significant(getattr(platform.value, name))
             draft.values[f"platform_{name}"] = Sourced(rounded, platform.source)
-    if draft.missing().keys() <= {"WtrDpth", "HydroVolume"}:
-        _add_linearised_floater(draft)
+
+    adjusts_mass = platform is not None and platform.source.startswith(OF_MASS_MATRIX)
+    values, notes = linearised_floater(draft.study, draft.linearisations, adjusts_mass=adjusts_mass)
+    draft.values |= values
+    # A panel code's volume and depth need not be those of the deck, so the linearised ones prevail.
+    _add_values_of_listing(draft)
     if list(draft.missing()) == ["WtrDpth"]:
-        _add_estimated_depth(draft)
+        notes += _add_estimated_depth(draft)
     names = {item.key: item.name for item in STUDY_FILE.items().values()}
-    folder.notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
+    return notes + [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
+
+
+def _add_scale_of_tables(draft: _Draft, *, has_density: bool) -> None:
+    """Add the length scale and the water density with which WAMIT's tables were linearised."""
+    hydrodyn = study_modules(draft.study).hydrodyn
+    path = draft.files.get("hydro") or (hydrodyn.coefficients if hydrodyn else None)
+    fit = table_fit(draft.linearisations, path) if path else None
+    if fit is None or fit.misfit > SAME_TABLE:
+        return
+    if fit.length != 1 and draft.files.get("hydro"):
+        draft.values["hydro_length"] = Sourced(fit.length, fit.source)
+    if not (has_density or "density" in draft.values):
+        if fit.density != study_modules(draft.study).density:
+            draft.values["density"] = Sourced(fit.density, fit.source)
 
 
 def _add_values_of_listing(draft: _Draft) -> None:
@@ -558,31 +623,39 @@ def _add_values_of_listing(draft: _Draft) -> None:
                 draft.values["depth"] = Sourced(float(listed.depth), path.name)
 
 
-def _add_linearised_floater(draft: _Draft) -> None:
-    """Add the values that only linearisations of the whole floater give, if there are any."""
-    has_volume = "HydroVolume" not in draft.missing()
-    platform = draft.values.get("platform_mass")
-    adjusts_mass = platform is not None and platform.source.startswith(OF_MASS_MATRIX)
-    values, notes = linearised_floater(
-        draft.study, draft.linearisations, has_volume=has_volume, adjusts_mass=adjusts_mass
-    )
-    draft.values |= values
-    draft.folder.notes += notes
-
-
 def _platform(draft: _Draft) -> Sourced | None:
-    """Return the platform of an ElastoDyn file without its tower and blades, or of .lin files."""
-    folder, hydro = draft.folder, draft.coefficients()
-    named = folder.primary and folder.named(folder.primary, "EDFile")
-    for path in [named] if named else _elastodyn_files(draft)[:1]:
-        with suppress(FormatError):  # the choice of EDFile has reported it
-            platform = platform_body(read_module(path, ELASTODYN_MAIN))
-            if not is_placeholder(platform, hydro.volume if hydro else None):
-                masses = study_modules(draft.study).platform_masses
-                source = f"{path.name} with HydroDyn's masses" if masses else path.name
-                return Sourced(joined([platform, *masses]), source)
+    """Return the platform that the study must state; None if EDFile gives it, or nothing does.
+
+    It is that of an ElastoDyn file without its tower and blades, or that of the .lin files. These
+    also include the ballast that ElastoDyn's platform lacks if HydroDyn's file is absent.
+    """
+    folder, hydro, modules = draft.folder, draft.coefficients(), study_modules(draft.study)
+    stated = None
+    if "PtfmMass" not in draft.missing():
+        assert modules.elastodyn is not None
+        mass = modules.elastodyn.structure.platform.mass
+    else:
+        named = folder.primary and folder.named(folder.primary, "EDFile")
+        for path in [named] if named else _elastodyn_files(draft)[:1]:
+            with suppress(FormatError):  # the choice of EDFile has reported it
+                platform = platform_body(read_module(path, ELASTODYN_MAIN))
+                if not is_placeholder(platform, hydro.volume if hydro else None):
+                    masses = modules.platform_masses
+                    source = f"{path.name} with HydroDyn's masses" if masses else path.name
+                    stated = Sourced(joined([platform, *masses]), source)
+        mass = stated.value.mass if stated else 0.0
+    if mass and modules.hydrodyn:
+        return stated
+
     point = draft.study.geometry.get("reference_point", np.zeros(3))
-    return platform_of_linearisations(draft.linearisations, hydro, point) if hydro else None
+    if modules.elastodyn:
+        point = modules.elastodyn.structure.reference_point
+    rows = [row for row in draft.linearisations if row.has_mooring_module or not mass]
+    linearised = platform_of_linearisations(rows, hydro, point, modules.gravity)
+    if linearised is None or linearised.value.mass < (1 + MASS_RTOL) * mass:
+        return stated
+    lack = f", because ElastoDyn's {mass / 1e3:.0f} t seem to lack the ballast" if mass else ""
+    return Sourced(linearised.value, linearised.source + lack)
 
 
 def _significant(values: Any) -> Any:
@@ -590,12 +663,12 @@ def _significant(values: Any) -> Any:
     return np.round(values, 6 - int(np.log10(np.abs(values).max() + 1))) + 0.0
 
 
-def _add_estimated_depth(draft: _Draft) -> None:
-    """Add the water depth if the coefficients and the balance of the floater agree on it."""
+def _add_estimated_depth(draft: _Draft) -> list[str]:
+    """Add the water depth if coefficients and balance agree on it; otherwise return a note."""
     coefficients, mooring = draft.coefficients(), draft.files["mooring"]
     of_waves = depth_of_run(coefficients) if coefficients else None
     if of_waves is None or mooring is None:
-        return
+        return []
     study = draft.study
     calm = tuple(entry for entry in draft.entries if entry.wind_speed == 0) or draft.entries
     trial = replace(study, parts=replace(study.parts, depth=of_waves), linearisations=calm)
@@ -603,15 +676,13 @@ def _add_estimated_depth(draft: _Draft) -> None:
     with suppress(FowtioError):
         depth = balanced_depth(build(trial), mooring)
     if depth is None:
-        draft.folder.notes.append(
-            f"the excitation in long waves suggests a depth of about {of_waves:.0f} m"
-        )
-    else:
-        source = (
-            "the balance of weight, buoyancy and moorings, because no file states it; the"
-            f" excitation in long waves gives {of_waves:.0f} m"
-        )
-        draft.values["depth"] = Sourced(float(f"{depth:.4g}"), source)
+        return [f"the excitation in long waves suggests a depth of about {of_waves:.0f} m"]
+    source = (
+        "the balance of weight, buoyancy and moorings, because no file states it; the excitation"
+        f" in long waves gives {of_waves:.0f} m"
+    )
+    draft.values["depth"] = Sourced(float(f"{depth:.4g}"), source)
+    return []
 
 
 # --- the text of the study ------------------------------------------------------------------------

@@ -20,8 +20,8 @@ from fowtio.alerts import Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import FowtioError
 from fowtio.study.building.model import build
-from fowtio.study.building.parts import study_modules, study_mooring, study_turbine
-from fowtio.study.estimates import Sourced
+from fowtio.study.building.parts import missing_inputs, study_modules, study_mooring, study_turbine
+from fowtio.study.estimates import Sourced, platform_of_linearisations, reference_of_linearisations
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_deck import model_parts
 from fowtio.study.turbine.lin_files import LinFiles, motion_alerts
@@ -34,7 +34,7 @@ from fowtio.study.turbine.linearised.counterpart import Counterpart
 from fowtio.study.turbine.linearised.masses import Candidates
 from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
-from fowtio.study.turbine.structure import ROUNDING
+from fowtio.study.turbine.structure import ROUNDING, mass_reference
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.mooring.system import MooringSystem, mooring_forces
 
@@ -50,36 +50,67 @@ _DRAG_NOTE = (
 
 
 def linearised_floater(
-    study: Study, files: Sequence[LinFiles], *, has_volume: bool, adjusts_mass: bool
+    study: Study, files: Sequence[LinFiles], *, adjusts_mass: bool
 ) -> tuple[dict[str, Sourced], list[str | Alert]]:
     """Return values of a study by their keys, and notes on them; none if the files do not tell.
 
-    The study must be complete but for the water depth and, unless it `has_volume`, the displaced
-    volume. `adjusts_mass` says that its platform mass has only the digits of the files.
+    `adjusts_mass` says that the platform mass of the study has only the digits of the files.
     """
     moored = [row for row in files if row.has_mooring_module and row.links("HydroDyn")]
     if not (moored and study.parts.mooring):
         return {}, []
-    # The calmest files separate the floater best from the turbine.
+    # The calmest files separate the floater best from the turbine. Of the others, only those that
+    # give a missing mass matrix take part, so that no further file can spoil the result.
     calmest = min(moored, key=lambda row: row.entry.wind_speed)
-    try:
-        return _values(study, files, calmest, has_volume, adjusts_mass)
-    except (FowtioError, ValueError) as error:
-        if study.parts.hydrodyn:
-            return {}, []
-        return {}, [
-            f"water depth, displaced volume, AddCLin and AddBLin are not taken from {calmest.name};"
-            f" give AddCLin and AddBLin if the platform has any. The reason is: {error}"
-        ]
+    reference = calmest if study.parts.elastodyn else mass_reference([calmest])
+    rows = list(dict.fromkeys([calmest, reference or mass_reference(files) or calmest]))
+    study = replace(study, linearisations=tuple(row.entry for row in rows))
+
+    reasons = []
+    for trial in _descriptions(study, calmest):
+        missing = {problem.text.split()[0] for problem in missing_inputs(trial, rows)}
+        if missing <= {"WtrDpth", "HydroVolume"}:
+            try:
+                return _values(trial, rows, "HydroVolume" not in missing, adjusts_mass)
+            except (FowtioError, ValueError) as error:
+                reasons.append(error)
+    if study.parts.hydrodyn or not reasons:
+        return {}, []
+    return {}, [
+        f"water depth, displaced volume, AddCLin and AddBLin are not taken from {calmest.name};"
+        f" give AddCLin and AddBLin if the platform has any. The reason is: {reasons[0]}"
+    ]
+
+
+def _descriptions(study: Study, row: LinFiles) -> Iterator[Study]:
+    """Yield the study, and then the same hull with the platform and turbine of the files `row`.
+
+    ElastoDyn's file may be that of another tower, which changes neither depth nor volume.
+    """
+    yield study
+    if study.parts.elastodyn is None or not (study.hydro or study.parts.hydrodyn):
+        return
+    modules = study_modules(study)
+    point = reference_of_linearisations([row], modules.hydrodyn)
+    position = point.value if point else np.zeros(3)
+    if platform := platform_of_linearisations([row], None, position, modules.gravity):
+        parts = replace(
+            study.parts,
+            **dict.fromkeys(("elastodyn", "subdyn", "aerodyn", "servodyn")),
+            platform_mass=platform.value.mass,
+            platform_centre=platform.value.centre,
+            platform_inertia=platform.value.inertia,
+        )
+        yield replace(study, parts=parts, geometry={"reference_point": position})
 
 
 def _values(
-    study: Study, files: Sequence[LinFiles], row: LinFiles, has_volume: bool, adjusts_mass: bool
+    study: Study, files: Sequence[LinFiles], has_volume: bool, adjusts_mass: bool
 ) -> tuple[dict[str, Sourced], list[str | Alert]]:
-    """Return the results of `linearised_floater` from the files `row`, or raise ValueError."""
+    """Return the results of `linearised_floater` from the first `files`, or raise ValueError."""
     values: dict[str, Sourced] = {}
     notes: list[str | Alert] = []
-    modules = study_modules(study)
+    row, modules = files[0], study_modules(study)
     if not has_volume:  # a first guess, which the balance corrects
         platform = modules.elastodyn.structure.platform.mass if modules.elastodyn else 0.0
         study = _with_volume(study, (study.parts.platform_mass or platform) / modules.density)

@@ -244,29 +244,38 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
         )
         return
 
-    # Without ElastoDyn's file, the mass matrix comes from the most complete set of files, the
-    # `reference`. It must cover all DOFs of a set without a mass matrix, and the tower modes of
-    # a set that has one.
-    reference = _reference(files)
-    dofs_with_mass = PLATFORM_DOFS + reference.inputs.modes if reference else ()
-    for row in files:
-        needed = row.inputs.dofs if row.mass is None else row.inputs.modes
-        if not set(needed) <= set(dofs_with_mass):
-            advice = row.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
-            text = f"EDFile is missing: the files give no mass matrix for {row.name}; name an"
-            text += f" ElastoDyn input file of the turbine, or linearise with {advice}"
-            yield Problem(text, study.path, row.entry.line)
-            return
+    for row in without_masses(files):
+        advice = row.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
+        text = f"EDFile is missing: the files give no mass matrix for {row.name}; name an"
+        text += f" ElastoDyn input file of the turbine, or linearise with {advice}"
+        yield Problem(text, study.path, row.entry.line)
+        return
 
     # The files or the study must give each field of `TurbineGeometry` that has no default, and the
     # shape of each tower mode. The key of a shape is the name of its DOF, such as "tower_fa1".
+    reference = mass_reference(files)
     assert reference is not None
     required = [
         f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING
     ]
-    missing = {*required, *dofs_with_mass} - _geometry(study, reference).keys()
+    missing = {*required, *reference.inputs.modes} - _geometry(study, reference).keys()
     for value in (value for value in GEOMETRY if value.key in missing):
         yield Problem(f"{value.name} is missing: {value.description}", study.path)
+
+
+def without_masses(files: Sequence[LinFiles]) -> list[LinFiles]:
+    """Return the linearisations whose masses only ElastoDyn's file can give.
+
+    The mass matrix of the most complete files must cover all DOFs of files without a mass matrix,
+    and the tower modes of files that have one.
+    """
+    reference = mass_reference(files)
+    known = {*PLATFORM_DOFS, *reference.inputs.modes} if reference else set()
+    return [
+        row
+        for row in files
+        if not known.issuperset(row.inputs.dofs if row.mass is None else row.inputs.modes)
+    ]
 
 
 def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
@@ -310,7 +319,7 @@ def identified_structure(
     CaseError
         What remains is not a turbine.
     """
-    best_files = _reference(files)
+    best_files = mass_reference(files)
     assert best_files is not None
     inputs = best_files.inputs
     geometry = _geometry(study, best_files)
@@ -399,7 +408,7 @@ def _torsion_alerts(files: LinFiles, mass: np.ndarray, bare: TurbineStructure) -
         )
 
 
-def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
+def mass_reference(files: Sequence[LinFiles]) -> LinFiles | None:
     """Return the files that are best for identifying the turbine; None without a mass matrix.
 
     The order of preference is: most tower modes, most platform motions, no moorings, least wind.

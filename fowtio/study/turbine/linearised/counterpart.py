@@ -106,10 +106,14 @@ class Counterpart:
             stiffness[3:, _YAW] -= np.cross([0.0, 0.0, 1.0], force[3:])
             per_angle = euler_axes(system.angles)
         additional = model.additional or ConstantMatrices("none", PLATFORM_DOFS)
+        added_mass = infinite_added_mass(model.hydro)
+        if model.hydro.added_mass_infinite is None and system.body_mass is not None:
+            # Many panel codes omit this limit, so the files have nothing to contradict.
+            added_mass = system.body_mass
         body = ConstantMatrices(
             "water",
             PLATFORM_DOFS,
-            mass=infinite_added_mass(model.hydro) + additional.mass,
+            mass=added_mass + additional.mass,
             damping=additional.damping,
             stiffness=stiffness + additional.stiffness,
             force=force + additional.static(position)[0],

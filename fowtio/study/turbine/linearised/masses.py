@@ -119,10 +119,15 @@ class SplitMasses:
 
     @cached_property
     def has_study_floater(self) -> bool:
-        """Whether the support has the mass of the candidate floater with its added mass."""
+        """Whether the support has the mass of the candidate platform with an added mass.
+
+        The added mass is the one that the files state, or else that of the candidate floater.
+        """
         expected, below = self._masses
         platform, *others = self.parts
-        floater = Below("system", platform.mass, np.sum([part.mass for part in others], axis=0))
+        if (added := self.files.inputs.added_mass) is None or not added[0, 0] > 0:
+            added = np.sum([part.mass for part in others], axis=0)
+        floater = Below("system", platform.mass, added)
         candidate = replace(expected, support_mass=floater.mass(self.derivatives.point[:6]))
         support = self.separation.support_mass
         whole = self.separation.mass[:6, :6] + support

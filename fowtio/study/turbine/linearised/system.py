@@ -47,7 +47,7 @@ class LinearisedSystem:
         At the operating point. The acceleration is None if the files lack it.
     bending_inertia : (dofs, dofs) array
         The slopes of the inertia forces at that acceleration, by the tower modes.
-    mass, body_stiffness, body_damping : (6, 6) array or None
+    mass, body_mass, body_stiffness, body_damping : (6, 6) array or None
         The whole mass, and the terms of HydroDyn's body about the origin, if the load inputs give
         them.
     has_deck : bool
@@ -77,6 +77,7 @@ class LinearisedSystem:
     has_euler_angles: bool
     has_few_digits: bool
     mass: np.ndarray | None
+    body_mass: np.ndarray | None
     body_stiffness: np.ndarray | None
     body_damping: np.ndarray | None
     has_deck: bool
@@ -131,6 +132,7 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         has_euler_angles=has_euler_angles(files.records[0]) and bool(derivatives.free[3:6].all()),
         has_few_digits=files.has_few_digits,
         mass=None if files.mass is None else files.mass[:6, :6],
+        body_mass=files.inputs.body_mass if has_body else None,
         body_stiffness=files.inputs.body_stiffness if has_body else None,
         body_damping=files.inputs.body_damping if has_body else None,
         has_deck=linearised.candidates.certain,

@@ -123,7 +123,9 @@ class LoadInputs:
             couples = self._couples(loaded_body, reaction="Platform")
             # The weights make translations and rotations comparable in the least squares.
             weights = np.abs(np.diag(inverse))[:6, None] ** -0.5
-            platform_rows = inverse[:6, :6] @ np.linalg.solve(inverse[:6, :6].T, inverse[tower, :6].T)
+            platform_rows = inverse[:6, :6] @ np.linalg.solve(
+                inverse[:6, :6].T, inverse[tower, :6].T
+            )
             slopes = np.linalg.pinv(weights * platform_rows) @ (weights * couples[:6])
             inverse[:, tower] = couples @ np.linalg.pinv(slopes)
 
@@ -217,10 +219,17 @@ class LoadInputs:
 
         # A rotation θ moves the body by θ × r = -skew(r) θ.
         at_reference = asymmetry(inverse - of_mesh @ inverse.T)
-        per_metre = [asymmetry(of_mesh[:, :3] @ axis @ inverse[:, 3:].T) for axis in skew(np.eye(3))]
+        per_metre = [
+            asymmetry(of_mesh[:, :3] @ axis @ inverse[:, 3:].T) for axis in skew(np.eye(3))
+        ]
         position, *_ = np.linalg.lstsq(np.transpose(per_metre), -at_reference)
         position = self.axes.T @ position
         return np.where(np.abs(position) < SAME_POINT, 0.0, position.round(2))
+
+    @cached_property
+    def body_mass(self) -> NDArray | None:
+        """The body's added mass (6, 6) at infinite frequency, about `body_position`; or None."""
+        return None if self.body_position is None else self._of_body(_ACCELERATION)
 
     @cached_property
     def body_damping(self) -> NDArray | None:
