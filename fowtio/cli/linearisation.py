@@ -35,7 +35,7 @@ app = typer.Typer()
     epilog=examples(
         "linearise main.fst --wind-speeds 0,4:24:2 -o lin --jobs 4",
         "linearise main.fst --wind-speeds 0,8,12,18 --system turbine --fixed-speed",
-        "linearise main.fst --wind-speeds 12 --set UA_Mod=4 --set LinInputs=2",
+        "linearise main.fst --wind-speeds 12 --set UA_Mod=4",
     ),
 )
 @presented

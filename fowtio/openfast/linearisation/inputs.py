@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydrodyn import additional_arrays
 from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.deck.turbine.elastodyn import PLATFORM_FLAGS
 from fowtio.formats.mooring.map import write_map
@@ -27,6 +28,7 @@ from fowtio.formats.openfast.input import InputFile, input_of_lines, read_input
 from fowtio.formats.text import number, read_text
 from fowtio.openfast.forms import FORMS, form
 from fowtio.openfast.input_files import MAIN, STRUCTURAL_CHANNELS
+from fowtio_model.conventions import weight_stiffness
 from fowtio_model.dynamics.force import ConstantMatrices
 from fowtio_model.dynamics.rigid_body import RigidBody, joined
 from fowtio_model.hydro.strip.members import ballast_slices
@@ -160,16 +162,46 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
 
 
 def set_platform(run: RunInput, deck: Deck) -> None:
-    """Add HydroDyn's ballast to ElastoDyn's platform, and the masses that MAP++ would omit."""
+    """Give the platform HydroDyn's ballast, and the loads on coupled points that MAP++ would omit.
+
+    Their masses join ElastoDyn's platform, and their buoyancy joins AddF0 and AddCLin.
+
+    Raises
+    ------
+    ModelError
+        These points have a volume, but HydroDyn has no potential-flow body to carry its buoyancy.
+    """
     bodies = [*ballast_slices(deck.hydrodyn.fillings, deck.density)] if deck.hydrodyn else []
     if (lines := deck.mooring) is not None and run[MAIN].integer("CompMooring") == 1:
+        points = loaded_fairleads(lines)
         bodies += (
             RigidBody(mass=lines.point_mass[k], centre=lines.position[k], inertia=np.zeros((3, 3)))
-            for k in loaded_fairleads(lines)
+            for k in points
             if lines.point_mass[k]
         )
+        if volume := lines.point_volume[points].sum():
+            centre = lines.point_volume[points] @ lines.position[points] / volume
+            _add_buoyancy(run, deck, volume, centre)
     if bodies:
         run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, *bodies])))
+
+
+def _add_buoyancy(run: RunInput, deck: Deck, volume: float, centre: np.ndarray) -> None:
+    """Add a submerged volume [m³] with its centre (3,) [m] to the loads on HydroDyn's first body."""
+    if deck.hydrodyn is None or not deck.hydrodyn.bodies:
+        raise ModelError(
+            f"{deck.mooring_path}: MAP++ omits the buoyancy of coupled points, and HydroDyn has no "
+            "potential-flow body that could carry it. Use --system turbine or --set CompMooring=3."
+        )
+    lever = centre - deck.hydrodyn.bodies[0].position
+    displaced_mass = deck.density * volume
+    lift = [0.0, 0.0, displaced_mass * deck.gravity]
+    arrays = additional_arrays(run[HYDRO], deck.hydrodyn.files)
+    preload, stiffness = np.array(arrays["AddF0"]), np.array(arrays["AddCLin"])
+    preload[:6, 0] += np.append(lift, np.cross(lever, lift))
+    stiffness[:6, :6] -= weight_stiffness(displaced_mass, lever, deck.gravity)
+    text = set_matrix(run.texts[HYDRO], "AddF0", preload, digits=8)
+    run.texts[HYDRO] = set_matrix(text, "AddCLin", stiffness, digits=8)
 
 
 def set_hydrodynamics(run: RunInput, deck: Deck) -> None:

@@ -81,6 +81,26 @@ def test_input_of_a_deck_with_strip_theory_and_moordyn(deck, tmp_path):
     assert members.numbers("MDivSize").min() >= 3
 
 
+@pytest.mark.extended
+def test_coupled_points_keep_their_weight_and_buoyancy_with_map(deck, tmp_path):
+    """MAP++ ignores both, so the deck that is linearised must carry them elsewhere."""
+    moordyn, deck = deck.with_name("MoorDyn.dat"), deck.with_name("moordyn.fst")
+    text = moordyn.read_text().replace("35.393    -14.0   0     0", "35.393  -14.0  2e4  60")
+    moordyn.write_text(text)
+    with pytest.raises(fowtio.ModelError, match=r"U00: python.* failed"):
+        fowtio.linearise(deck, tmp_path, [0], program=sys.executable)
+    found, expected = (
+        fowtio.analyse(fowtio.build(each), [steady_case(0.0)]).points[0]
+        for each in (tmp_path / ".U00/main.fst", deck)
+    )
+    # 41 t of net buoyancy lift the floater by 0.1 m, and heel it by half a degree.
+    assert expected.mean.offset[2] > 0.08
+    assert found.mean.offset[2:5] == pytest.approx(expected.mean.offset[2:5], rel=0.01)
+    assert found.modes.frequency_infinite[:6] == pytest.approx(
+        expected.modes.frequency_infinite[:6], rel=0.002
+    )
+
+
 @needs_openfast
 @pytest.mark.slow
 def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_path, monkeypatch):
@@ -160,7 +180,7 @@ def spar_of_new_files(folder, wind_speed, locked, **overrides):
 @pytest.mark.slow
 def test_without_elastodyn_the_files_give_the_inertia_of_the_drivetrain(tmp_path):
     rigid_rotor = "FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF YawDOF"
-    study = spar_of_new_files(tmp_path, 18.0, rigid_rotor, LinInputs=2)
+    study = spar_of_new_files(tmp_path, 18.0, rigid_rotor)
     model = fowtio.build(replace(study, parts=replace(study.parts, elastodyn=None)))
     # NREL/TP-500-38060, tables 1-1 and 5-1; the blades of the deck differ by less than 1 %.
     assert model.drivetrain.gear_ratio == 97
