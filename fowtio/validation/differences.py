@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import number
-from fowtio.validation.bands import PHASE
+from fowtio.validation.bands import PHASE, SLOW, WHOLE
 from fowtio.validation.criteria import NOT_EVALUATED, PREDICTION, RAO, REPLAY, WAVEFORM, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.results import ChannelComparison, Validation
@@ -84,11 +84,30 @@ def relative_difference(comparison: Compared, check: Check) -> float:
     return (errors.mean - errors.mean_reference) / (float(np.nanmax(np.abs(values))) or 1.0)
 
 
-def importance(comparison: Compared, check: Check) -> tuple[bool, bool, float]:
-    """Return a key that orders checks by their verdict, and then by their difference."""
+def importance(comparison: Compared, check: Check) -> tuple[bool, bool, int, float]:
+    """Return a key that orders checks by verdict, by how well a record judges them, and by size."""
     size = abs(relative_difference(comparison, check))
     size = 0.0 if isnan(size) else size
-    return check.verdict == FAIL, check.verdict == INCONCLUSIVE, size
+    doubts = _signs_of_ringing(comparison, check) if check.verdict == FAIL else 0
+    return check.verdict == FAIL, check.verdict == INCONCLUSIVE, -doubts, size
+
+
+def _signs_of_ringing(comparison: Compared, check: Check) -> int:
+    """Count the signs that a failure only shows that an undamped resonance has not built up.
+
+    The linear model has the stationary response of such a resonance, which no record reaches. The
+    signs are that the replay in time removes most of the difference, and that the motions are slow.
+    """
+    if isinstance(comparison, DecayComparison) or check.quantity == "mean":
+        return 0
+    if not any(alert.code == "undamped" for alert in comparison.alerts):
+        return 0
+    channel = _channel(comparison, check)
+    in_band = channel.band_error(check)
+    in_time = abs(in_band.with_quadratic_drag if in_band else channel.std_error_quadratic_drag)
+    if in_time > abs(check.error) / 2:
+        return 0
+    return isfinite(in_time) + (check.band in (SLOW, WHOLE))
 
 
 def decisive(comparison: Compared, checks: Iterable[Check]) -> Check | None:
@@ -98,7 +117,7 @@ def decisive(comparison: Compared, checks: Iterable[Check]) -> Check | None:
 
 
 def case_remark(comparison: Compared) -> str:
-    """Return the largest difference of a case in sentences, and why it is inconclusive if so."""
+    """Return the main difference of a case in sentences, and why it is inconclusive if so."""
     sentences = ["The reference data have an error."] if comparison.evidence.has_errors else []
     if lacking := [lack.part for lack in comparison.evidence.lacking]:
         sentences.append(f"The model lacks {first_few(lacking)}.")

@@ -154,13 +154,13 @@ def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
     ]
     statistics = [(c, check) for c, check in relevant if check.stage != RAO]
     raos = [(c, check) for c, check in relevant if check.stage == RAO]
-    kinds = {FAIL: "failing ", INCONCLUSIVE: "inconclusive "}
+    kinds = {FAIL: "main failing", INCONCLUSIVE: "largest inconclusive"}
     for candidates in (statistics, raos):
         if candidates:
             comparison, check = max(candidates, key=lambda pair: importance(*pair))
             subject = STAGE_NAMES.get(check.stage, check.stage)
             yield (
-                f"The largest {kinds.get(check.verdict, '')}difference of the {subject} is in"
+                f"The {kinds.get(check.verdict, 'largest')} difference of the {subject} is in"
                 f" {comparison.evidence.title}: {difference_text(comparison, check)}."
             )
 

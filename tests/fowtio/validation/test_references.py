@@ -9,12 +9,16 @@ import pandas as pd
 import pytest
 
 import fowtio
+from fowtio.alerts import Alert
 from fowtio.errors import FormatError, ModelError
 from fowtio.report.serialise import plain
 from fowtio.study.references import Reference, Tolerance
+from fowtio.validation.bands import SLOW, BandError
 from fowtio.validation.criteria import Check, negligible, small_difference
+from fowtio.validation.differences import case_remark
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
+from fowtio.validation.statements import headline
 from fowtio.validation.study import StudyValidation, validate_study
 from fowtio_model.timeseries.sampling import SamplingError
 from tests.support import ROOT
@@ -102,6 +106,39 @@ def test_data_of_a_calibration_do_not_validate(study, frame):
 
 
 @pytest.mark.parametrize(
+    ("code", "in_time", "named"),
+    [
+        ("undamped", 0.095, "8 to 14 s differs by 30 %"),
+        ("undamped", np.nan, "8 to 14 s differs by 30 %"),
+        ("undamped", 50.0, "slow motions differs by 5738 %"),  # the record confirms it
+        ("another", 0.095, "slow motions differs by 5738 %"),
+    ],
+)
+def test_the_headline_passes_over_a_resonance_that_no_record_reaches(
+    results, frame, code, in_time, named
+):
+    comparison = fowtio.validate(results, SEA, series=frame[["T[2]"]].iloc[:400])
+    errors = {SLOW: (57.38, in_time), "wave periods of 8 to 14 s": (0.3, 0.28)}
+    common = {"frequencies": (0.0, 1.0), "quantity": "rao"}
+    channel = replace(
+        comparison.channels[0],
+        rao_bands=tuple(
+            BandError(band=band, error=linear, with_quadratic_drag=replayed, **common)
+            for band, (linear, replayed) in errors.items()
+        ),
+        checks=tuple(
+            Check(stage="rao", channel="T[2]", quantity="rao", band=band, error=e, tolerance=0.1)
+            for band, (e, _) in errors.items()
+        ),
+    )
+    alert = Alert(severity="warning", code=code, message="The surge keeps growing.")
+    comparison = replace(comparison, channels=(channel,), alerts=(alert,))
+    found = StudyValidation(operating_points=results, comparisons=(comparison,))
+    for text in (headline(found).reason, case_remark(comparison), found.groups[0].statement):
+        assert named in text
+
+
+@pytest.mark.parametrize(
     ("factor", "rows", "verdict", "passed"),
     [(1, None, "pass", True), (4 / 3, None, "fail", False), (1, 110, "inconclusive", None)],
 )
@@ -112,14 +149,14 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     comparison = fowtio.validate(results, SEA, series=data)
     found = StudyValidation(operating_points=results, comparisons=(comparison,))
     document, (table,) = validation_document(found), comparison.tables
-    keys, headline = plain(document), document.cover.verdicts[0]
+    keys, cover = plain(document), document.cover.verdicts[0]
     assert (keys["verdict"], keys["passed"]) == (verdict, passed)
-    assert headline.title == f"Validation: {verdict}"
+    assert cover.title == f"Validation: {verdict}"
     assert document.passed == (verdict != "fail")
     assert validation_document(found, strict=True).passed == (verdict == "pass")
     if verdict == "pass":
         errors = [e for q in ("σ", "DEL") for e in table.column(f"{q} error") if e]
-        assert f"within {np.ceil(10 * max(map(abs, errors))) / 10} %" in headline.reason
+        assert f"within {np.ceil(10 * max(map(abs, errors))) / 10} %" in cover.reason
     if verdict == "inconclusive":
         assert re.search(r"inconclusive difference .* \d.* instead of .*\d %", keys["headline"])
     if verdict == "fail":
