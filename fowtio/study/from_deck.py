@@ -224,8 +224,8 @@ def find_linearisations(
 def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
     """Return the .lin files of each run below a folder, by the pattern of their names.
 
-    Runs whose folder has the most sibling folders with runs come first, and among these the runs
-    with the most azimuths.
+    A moored floater in calm air comes first, because it tells the most. Then come the runs whose
+    folder has the most sibling folders with runs, and among these the runs with the most azimuths.
     """
     files_by_pattern: dict[Path, list[Path]] = {}
     for file in system_files(filter(Path.is_file, paths_below(location, "*.lin"))):
@@ -233,10 +233,12 @@ def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
     run_folders = {pattern.parent for pattern in files_by_pattern}
     folders_by_parent = Counter(folder.parent for folder in run_folders)
 
-    def rank(pattern: Path) -> tuple[int, int]:
+    def rank(pattern: Path) -> tuple[bool, int, int]:
+        first = files_by_pattern[pattern][0]
+        is_moored = re.search(rb"MAP\+\+|MoorDyn", read_head(first)[:1500]) is not None
         siblings = folders_by_parent[pattern.parent.parent]
         azimuths = len(files_by_pattern[pattern])
-        return -siblings, -azimuths
+        return not (is_moored and _header_speed(first) == 0), -siblings, -azimuths
 
     patterns = sorted(files_by_pattern, key=rank)
     return {pattern: tuple(files_by_pattern[pattern]) for pattern in patterns}

@@ -160,7 +160,7 @@ def _limits(row: LinFiles, both: Counterpart, *, has_damping: bool) -> Iterator[
             " ballast or added mass that the linearised hull has.",
             "Add HydroDyn's file.",
         )
-    if system.body_damping is not None:  # the load inputs of HydroDyn give both
+    if system.body_stiffness is not None:  # the load inputs of HydroDyn give both
         return
     if has_damping:
         yield _DRAG_NOTE

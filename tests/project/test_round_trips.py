@@ -24,4 +24,8 @@ def test_no_folder_is_silently_wrong(seed, tmp_path):
 def test_the_recipes_cover_all_floaters_and_kinds_of_folder():
     recipes = [recipe_of(seed) for seed in SEEDS]
     assert {recipe.floater for recipe in recipes if recipe.is_complete} == set(FLOATERS)
+    complete = [recipe for recipe in recipes if recipe.is_complete]
+    further = {name for recipe in complete for name in recipe.further_files}
+    assert further == {"another hull", "other lines", "in wind"}
+    assert any(r.asymmetry and r.length_scale != 1 and not r.files for r in complete)
     assert 0.4 < sum(recipe.is_complete for recipe in recipes) / len(recipes) < 0.8

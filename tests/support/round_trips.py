@@ -70,6 +70,13 @@ class Recipe:
     linearised_lines: str = "MAP"
     wind_speed: float = 0.0
     files: tuple[str, ...] = ("ElastoDyn",)
+    asymmetry: float = 0.0
+    length_scale: float = 1.0
+    further_files: tuple[str, ...] = ()
+
+    @property
+    def gives_added_mass(self):
+        return self.inputs == 2 and self.locks == "none" and not self.wind_speed
 
     @property
     def is_complete(self):
@@ -101,7 +108,7 @@ def recipe_of(seed):
     if floater == "tlp_5mw":  # MAP++ can linearise its tendons only when they are stretched
         start = {"PtfmSurge": 12.0, "PtfmHeave": -0.45} if lines == "MAP" else {}
     chances = {"ElastoDyn": 0.65, "HydroDyn": 0.35, "primary": 0.15, "AeroDyn": 0.6}
-    return Recipe(
+    recipe = Recipe(
         floater=floater,
         outputs=one_of(OUTPUTS),
         has_tensions=one_of([True, False], [3, 1]),
@@ -114,6 +121,19 @@ def recipe_of(seed):
         linearised_lines=lines,
         wind_speed=one_of([0.0, 8.0, 16.0], [6, 1, 1]),
         files=tuple(name for name, chance in chances.items() if random.random() < chance),
+    )
+    # Only HydroDyn's file or the linearised added mass tells the tables and their length scale.
+    knows_tables = recipe.gives_added_mass or "HydroDyn" in recipe.files
+    possible = {
+        "another hull": knows_tables,
+        "other lines": recipe.is_complete and lines == "MAP" and mooring.startswith("MAP"),
+        "in wind": not recipe.wind_speed and floater in FLOATERS[:3] and lines == "MAP",
+    }
+    return replace(
+        recipe,
+        asymmetry=one_of([0.0, 0.01, 0.03]),
+        length_scale=one_of([1.0, 12.5]) if knows_tables else 1.0,
+        further_files=tuple(name for name, can in possible.items() if random.random() < 0.3 * can),
     )
 
 
@@ -144,8 +164,30 @@ def write_deck(recipe, folder):
     hydrodyn = main.file("HydroFile")
     text = hydrodyn.read_text("utf-8")
     hydrodyn.write_text(map_rows(text, lambda row: {"MDivSize": "30"} if "MDivSize" in row else {}))
-    change(hydrodyn, MnDrift=0, NewmanApp=0, DiffQTF=0, SumQTF=0)
+    change(hydrodyn, MnDrift=0, NewmanApp=0, DiffQTF=0, SumQTF=0, WAMITULEN=recipe.length_scale)
+    as_of_panel_code(_tables(primary), recipe.asymmetry, recipe.length_scale)
     return primary
+
+
+def _tables(deck):
+    return deck.with_name(read_input(read_input(deck).file("HydroFile")).text("PotFile"))
+
+
+def as_of_panel_code(stem, asymmetry, length_scale):
+    """Rewrite WAMIT's tables with unequal couplings and noise, and for another length scale."""
+    # The columns of the modes and of the values, and the power of the length for translations
+    layouts = {".1": ([1, 2], [3, 4], 3), ".3": ([2], [3, 5, 6], 2), ".hst": ([0, 1], [2], 2)}
+    for suffix, (modes, values, power) in layouts.items():
+        path = stem.with_name(stem.name + suffix)
+        rows = [list(map(float, line.split())) for line in path.read_text().splitlines()]
+        for row in filter(None, rows):
+            mode = [int(row[k]) for k in modes]
+            factor = length_scale ** -(power + sum(i > 3 for i in mode))
+            factor *= 1 + asymmetry * np.sign(mode[0] - mode[-1]) / 2
+            row[:] = [v * factor if k in values else v for k, v in enumerate(row)]
+            if suffix == ".hst" and mode == [5, 3]:  # unequal panels fore and aft, of 1 m³
+                row[2] += asymmetry / length_scale**3
+        path.write_text("".join(" ".join(f"{v:.8g}" for v in row) + "\n" for row in rows))
 
 
 def _write_moorings(recipe, lines, folder):
@@ -206,7 +248,7 @@ def write_folder(recipe, deck, linearised, folder):
     """Copy the .lin files and some files of the deck into a folder."""
     main = read_input(deck)
     flat_copy(main.file("MooringFile"), folder)
-    flat_copy(deck.with_name(read_input(main.file("HydroFile")).text("PotFile")), folder)
+    flat_copy(_tables(deck), folder)
     for file in linearised.parent.glob("*.lin"):
         shutil.copy(file, folder)
     if "ElastoDyn" in recipe.files:
@@ -232,7 +274,29 @@ class Trip:
 def round_trip(recipe, work):
     deck = write_deck(recipe, work / "deck")
     folder = write_folder(recipe, deck, linearise(recipe, deck, work / "lin"), work / "files")
+    _add_further_files(recipe, deck, folder, work)
     return judged(recipe, deck, folder, work)
+
+
+def _add_further_files(recipe, deck, folder, work):
+    """Add files that the study does not need, under names that come first."""
+    other = "barge_5mw" if recipe.floater == "semi_5mw" else "semi_5mw"
+    other = ROOT / "validation/scorecard" / other / "main.fst"
+    if "another hull" in recipe.further_files:
+        stem = fowtio.read_deck(other).hydrodyn.coefficients
+        for suffix in (".1", ".3", ".hst"):
+            shutil.copyfile(f"{stem}{suffix}", folder / f"A_hull{suffix}")
+    if "other lines" in recipe.further_files:
+        lines = fowtio.read_deck(deck).mooring
+        heavier = replace(lines, dynamics=None, mass_per_length=1.3 * lines.mass_per_length)
+        heavier = replace(heavier, length=0.98 * lines.length)
+        write_map(heavier, folder / "A_lines.dat")
+    if "in wind" in recipe.further_files:
+        in_wind = replace(recipe, wind_speed=8.0, start=())
+        primary = linearise(in_wind, write_deck(in_wind, work / "deck_8"), work / "lin_8")
+        (folder / "A_8").mkdir()
+        for file in primary.parent.glob("*.lin"):
+            shutil.copy(file, folder / "A_8")
 
 
 def judged(recipe, deck, folder, work):

@@ -117,6 +117,7 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
     reference_point = masses.known.structure.reference_point
     body = files.inputs.body_position  # its matrices are of use if it lies at the origin
     has_body = body is not None and np.allclose(body, -reference_point, atol=SAME_POINT)
+    body_damping = files.inputs.body_damping if has_body else None
     return LinearisedSystem(
         name=files.name,
         wind_speed=derivatives.wind_speed,
@@ -134,7 +135,7 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         mass=None if files.mass is None else files.mass[:6, :6],
         body_mass=files.inputs.body_mass if has_body else None,
         body_stiffness=files.inputs.body_stiffness if has_body else None,
-        body_damping=files.inputs.body_damping if has_body else None,
+        body_damping=np.zeros((6, 6)) if files.inputs.lacks_body_damping else body_damping,
         has_deck=linearised.candidates.certain,
         has_floater=_has_floater(linearised),
         distorted_by="SubDyn"

@@ -236,6 +236,12 @@ class LoadInputs:
         """AddBLin (6, 6) about the `body_position`, without the drag of members; or None."""
         return None if self.body_position is None else self._of_body(r"\w+ velocity")
 
+    @property
+    def lacks_body_damping(self) -> bool:
+        """Whether the inputs show that AddBLin is zero, which needs no mass matrix."""
+        per_velocity = self.accelerations(r"HD WAMIT [XYZ] \w+ velocity")
+        return per_velocity.size > 0 and not per_velocity.any()
+
     @cached_property
     def body_stiffness(self) -> NDArray | None:
         """The sum (6, 6) of hydrostatics and AddCLin about the `body_position`; or None.
