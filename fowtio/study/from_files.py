@@ -574,7 +574,7 @@ def _add_values(draft: _Draft) -> list[str | Alert]:
     if "WtrDpth" in draft.missing() and mooring and (depth := depth_of_moorings(mooring)):
         draft.values["depth"] = depth
 
-    _add_scale_of_tables(draft, has_density=bool(modules.sea and modules.sea.density))
+    _add_scale_of_tables(draft)
 
     if not draft.files.get("elastodyn"):
         point = reference_of_linearisations(draft.linearisations, modules.hydrodyn)
@@ -595,18 +595,18 @@ def _add_values(draft: _Draft) -> list[str | Alert]:
     return notes + [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
 
 
-def _add_scale_of_tables(draft: _Draft, *, has_density: bool) -> None:
+def _add_scale_of_tables(draft: _Draft) -> None:
     """Add the length scale and the water density with which WAMIT's tables were linearised."""
-    hydrodyn = study_modules(draft.study).hydrodyn
-    path = draft.files.get("hydro") or (hydrodyn.coefficients if hydrodyn else None)
+    modules = study_modules(draft.study)
+    path = draft.files.get("hydro") or (modules.hydrodyn and modules.hydrodyn.coefficients)
     fit = table_fit(draft.linearisations, path) if path else None
     if fit is None or fit.misfit > SAME_TABLE:
         return
     if fit.length != 1 and draft.files.get("hydro"):
         draft.values["hydro_length"] = Sourced(fit.length, fit.source)
-    if not (has_density or "density" in draft.values):
-        if fit.density != study_modules(draft.study).density:
-            draft.values["density"] = Sourced(fit.density, fit.source)
+    is_stated = "density" in draft.values or (modules.sea and modules.sea.density)
+    if not is_stated and fit.density != modules.density:
+        draft.values["density"] = Sourced(fit.density, fit.source)
 
 
 def _add_values_of_listing(draft: _Draft) -> None:

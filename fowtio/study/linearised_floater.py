@@ -96,7 +96,10 @@ def _descriptions(study: Study, row: LinFiles) -> Iterator[Study]:
     if platform := platform_of_linearisations([row], None, position, modules.gravity):
         parts = replace(
             study.parts,
-            **dict.fromkeys(("elastodyn", "subdyn", "aerodyn", "servodyn")),
+            elastodyn=None,
+            subdyn=None,
+            aerodyn=None,
+            servodyn=None,
             platform_mass=platform.value.mass,
             platform_centre=platform.value.centre,
             platform_inertia=platform.value.inertia,

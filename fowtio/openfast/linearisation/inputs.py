@@ -187,7 +187,7 @@ def set_platform(run: RunInput, deck: Deck) -> None:
 
 
 def _add_buoyancy(run: RunInput, deck: Deck, volume: float, centre: np.ndarray) -> None:
-    """Add a submerged volume [m³] with its centre (3,) [m] to the loads on HydroDyn's first body."""
+    """Add a submerged volume [m³] at a centre (3,) [m] to the loads on HydroDyn's first body."""
     if deck.hydrodyn is None or not deck.hydrodyn.bodies:
         raise ModelError(
             f"{deck.mooring_path}: MAP++ omits the buoyancy of coupled points, and HydroDyn has no "

@@ -107,7 +107,7 @@ class LoadInputs:
 
             accelerations by the couples = M⁻¹[:, tower] slopes.
 
-        The six platform rows of this equation give the slopes, and all rows then give M⁻¹[:, tower].
+        The six platform rows of this equation give the slopes, and all rows give M⁻¹[:, tower].
         The added mass of a panel code is not quite symmetric, but all of M outside the platform's
         block is. With W = M⁻¹[:6, :6], the platform rows are therefore W (M⁻¹[tower, :6] W⁻¹)ᵀ.
 
