@@ -49,7 +49,11 @@ from fowtio.study.turbine.lin_deck import (
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside, substructure_notes
 from fowtio.study.turbine.linearised.masses import Candidates
 from fowtio.study.turbine.linearised.rotor import aerodynamic_loads, free_rotor
-from fowtio.study.turbine.linearised.system import LinearisedSystem, linearised_system
+from fowtio.study.turbine.linearised.system import (
+    LinearisedSystem,
+    linearised_system,
+    with_shared_damping,
+)
 from fowtio.study.turbine.linearised.turbine import LinearisedTurbine
 from fowtio.study.turbine.structure import KnownTurbine, blade_pitches, tower_alerts
 from fowtio_model.turbine.aero.performance import RotorTable, spinning_inertia
@@ -131,7 +135,7 @@ def with_turbine(
     model = replace(model, dofs=dofs)
     model = assembly.with_turbine_models(model)
     origin = turbine_origin(model, study, reason, assembly.contributions)
-    return StudyTurbine(model, origin, assembly.notes, tuple(linearised.systems))
+    return StudyTurbine(model, origin, assembly.notes, with_shared_damping(linearised.systems))
 
 
 @dataclass(eq=False)

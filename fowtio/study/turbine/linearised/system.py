@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
@@ -146,6 +147,16 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         lines=_lines(linearised),
         tensions=files.tensions,
     )
+
+
+def with_shared_damping(systems: Sequence[LinearisedSystem]) -> tuple[LinearisedSystem, ...]:
+    """Return the systems of one floater, each with the AddBLin that any of them states.
+
+    It tells the linearised drag from that damping in the files that lack the load inputs.
+    """
+    stated = (s.body_damping for s in systems if s.has_floater and s.body_damping is not None)
+    damping = next(stated, None)
+    return tuple(replace(s, body_damping=damping) if s.body_damping is None else s for s in systems)
 
 
 def _with_structure(

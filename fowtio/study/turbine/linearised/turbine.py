@@ -196,6 +196,9 @@ class LinearisedTurbine:
         derivatives, known = self.masses.derivatives, self.masses.known
         acceleration = derivatives.mean_acceleration
         moves = derivatives.free & np.isin(derivatives.dofs, derivatives.rigid_dofs)
+        if self.files.links("MoorDyn") and self.files.has_few_digits:
+            # The stiffness of the lines is then mostly rounding error, and would turn the floater.
+            moves &= ~np.isin(derivatives.dofs, ("surge", "sway", "yaw"))
         support = self.support
         if acceleration is None or not derivatives.is_supported:
             moves[:6] = False
