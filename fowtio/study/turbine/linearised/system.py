@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
@@ -47,7 +48,7 @@ class LinearisedSystem:
         At the operating point. The acceleration is None if the files lack it.
     bending_inertia : (dofs, dofs) array
         The slopes of the inertia forces at that acceleration, by the tower modes.
-    mass, body_stiffness, body_damping : (6, 6) array or None
+    mass, body_mass, body_stiffness, body_damping : (6, 6) array or None
         The whole mass, and the terms of HydroDyn's body about the origin, if the load inputs give
         them.
     has_deck : bool
@@ -77,6 +78,7 @@ class LinearisedSystem:
     has_euler_angles: bool
     has_few_digits: bool
     mass: np.ndarray | None
+    body_mass: np.ndarray | None
     body_stiffness: np.ndarray | None
     body_damping: np.ndarray | None
     has_deck: bool
@@ -116,6 +118,7 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
     reference_point = masses.known.structure.reference_point
     body = files.inputs.body_position  # its matrices are of use if it lies at the origin
     has_body = body is not None and np.allclose(body, -reference_point, atol=SAME_POINT)
+    body_damping = files.inputs.body_damping if has_body else None
     return LinearisedSystem(
         name=files.name,
         wind_speed=derivatives.wind_speed,
@@ -131,8 +134,9 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         has_euler_angles=has_euler_angles(files.records[0]) and bool(derivatives.free[3:6].all()),
         has_few_digits=files.has_few_digits,
         mass=None if files.mass is None else files.mass[:6, :6],
+        body_mass=files.inputs.body_mass if has_body else None,
         body_stiffness=files.inputs.body_stiffness if has_body else None,
-        body_damping=files.inputs.body_damping if has_body else None,
+        body_damping=np.zeros((6, 6)) if files.inputs.lacks_body_damping else body_damping,
         has_deck=linearised.candidates.certain,
         has_floater=_has_floater(linearised),
         distorted_by="SubDyn"
@@ -143,6 +147,16 @@ def linearised_system(linearised: LinearisedTurbine, known: KnownTurbine) -> Lin
         lines=_lines(linearised),
         tensions=files.tensions,
     )
+
+
+def with_shared_damping(systems: Sequence[LinearisedSystem]) -> tuple[LinearisedSystem, ...]:
+    """Return the systems of one floater, each with the AddBLin that any of them states.
+
+    It tells the linearised drag from that damping in the files that lack the load inputs.
+    """
+    stated = (s.body_damping for s in systems if s.has_floater and s.body_damping is not None)
+    damping = next(stated, None)
+    return tuple(replace(s, body_damping=damping) if s.body_damping is None else s for s in systems)
 
 
 def _with_structure(
