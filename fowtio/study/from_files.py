@@ -647,10 +647,11 @@ def _platform(draft: _Draft) -> Sourced | None:
     if mass and modules.hydrodyn:
         return stated
 
-    point = draft.study.geometry.get("reference_point", np.zeros(3))
-    if modules.elastodyn:
-        point = modules.elastodyn.structure.reference_point
     rows = [row for row in draft.linearisations if row.has_mooring_module or not mass]
+    point = modules.elastodyn.structure.reference_point if modules.elastodyn else np.zeros(3)
+    if any(row.inputs.body_position is not None for row in rows):  # ElastoDyn's may be another
+        linearised_point = reference_of_linearisations(rows, modules.hydrodyn)
+        point = linearised_point.value if linearised_point else np.zeros(3)
     linearised = platform_of_linearisations(rows, hydro, point, modules.gravity)
     if linearised is None or linearised.value.mass < (1 + MASS_RTOL) * mass:
         return stated

@@ -126,7 +126,9 @@ def _values(
 
     depth, is_depth_stated = modules.depth, bool(np.isfinite(modules.depth))
     is_depth_known = is_depth_stated
-    if not is_depth_stated:
+    if not is_depth_stated and _are_off_the_seabed(study, system, hull):
+        depth, is_depth_stated, is_depth_known = _DEPTHS[-1], True, True  # any depth serves
+    elif not is_depth_stated:
         depth, is_depth_known = _linearised_depth(study, system, hull)
         source = f"the tensions in {row.name}, with which its stiffness in surge agrees"
         values |= {"depth": Sourced(depth, source)} if is_depth_known else {}
@@ -230,6 +232,14 @@ def _mooring_at(study: Study, depth: float) -> MooringSystem:
     mooring = study_mooring(study, None, replace(study_modules(study), depth=depth))
     assert mooring is not None
     return mooring
+
+
+def _are_off_the_seabed(study: Study, system: LinearisedSystem, hull: Model) -> bool:
+    """Return whether the lines have the linearised tensions in any depth, as in a basin."""
+    with suppress(FowtioError, ValueError):  # anchors on the seabed are then out of reach
+        mooring = _mooring_at(study, _DEPTHS[-1])
+        return Counterpart(system, replace(hull, mooring=mooring)).has_same_tensions
+    return False
 
 
 def _linearised_depth(study: Study, system: LinearisedSystem, hull: Model) -> tuple[float, bool]:

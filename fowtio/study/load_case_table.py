@@ -19,7 +19,8 @@ from fowtio.formats.csv_file import as_cell
 from fowtio.formats.format import read_head
 from fowtio.formats.metocean.columns import measurement_height, plain_name, quantities_of
 from fowtio.formats.tables.layout import COMMENT
-from fowtio.formats.tables.table import CellTable, listed, read_table
+from fowtio.formats.tables.read import read_table
+from fowtio.formats.tables.table import CellTable, listed
 from fowtio.formats.text import is_number, number
 from fowtio.study.load_cases import (
     LOAD_CASES,

@@ -14,8 +14,8 @@ from fowtio.analysis.load_case import EXTREME, LoadCase, Shutdown
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck_sea
 from fowtio.formats.series.columns import columns_of
+from fowtio.formats.tables.read import table_of
 from fowtio.formats.tables.sheets import Sheet
-from fowtio.formats.tables.table import table_of
 from fowtio.formats.text import read_lines
 from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
 from fowtio.study.schemas.schema import Contents, TableSchema, Value

@@ -48,6 +48,9 @@ FURTHER_FILES = {
     "other_lines": lambda f: copy(f, SPAR / "input", "MAP.dat", prefix="A_"),
     # The decks of OpenFAST's tests have the ballast of OC4 in HydroDyn's file.
     "no_ballast": lambda f: change(flat_copy(INPUT / "ElastoDyn.dat", f), PtfmMass=3.85218e6),
+    "other_point": lambda f: change(
+        flat_copy(INPUT / "ElastoDyn.dat", f), PtfmMass=3.85218e6, PtfmRefzt=5.0
+    ),
     "other_nacelle": lambda f: change(flat_copy(INPUT / "ElastoDyn.dat", f), NacMass=280e3),
 }
 

@@ -11,12 +11,13 @@ import pytest
 
 import fowtio
 from fowtio.formats.hydro.wamit import companion_file
+from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.input import read_input
 from fowtio.results.report.agreement import study_agreement
 from fowtio.study.from_files import write_files_study
 from fowtio_model.conventions import PLATFORM_DOFS
 from tests.support import ROOT
-from tests.support.folders import flat_copy
+from tests.support.folders import change, flat_copy
 from validation.tools.third_party import SHARED
 
 pytestmark = [
@@ -61,6 +62,26 @@ def test_public_floaters_have_their_periods(name, tmp_path):
         assert not model.reference_point.any()
         periods = [each.modes().to_pandas().period[MODES].values for each in (model, expected)]
         assert periods[0] == pytest.approx(periods[1], rel=0.02)
+
+
+@pytest.mark.reference("decks")
+def test_springs_off_the_seabed_give_all_but_the_depth(tmp_path):
+    """FOCAL's lines are horizontal. MAP++ would lay them on a seabed, so MoorDyn runs them."""
+    source = shutil.copytree(SHARED / "decks/focal_c4", tmp_path / "deck")
+    deck, lines = source / "FOCAL_C4.fst", source / "FOCAL_C4_MAP.dat"
+    expected = fowtio.build(deck)
+    write_moordyn(expected.mooring, source / "lines.dat")
+    change(deck, CompMooring=3, MooringFile='"lines.dat"')
+    made = fowtio.linearise(deck, tmp_path / "lin", [0], jobs=1, overrides={"CompMooring": 3})
+    folder = shutil.copytree(source / "Hydro/wamit_lu_updated_DNV", tmp_path / "files")
+    for file in (*made.files, lines):
+        shutil.copy(file, folder)
+    study, _ = write_files_study(folder, tmp_path)
+    assert re.findall(r"UNKNOWN +(\w+)", study.read_text()) == ["WtrDpth"]
+    study.write_text(study.read_text().replace("UNKNOWN", "350"))
+    models = fowtio.build(study), expected
+    periods = [each.modes(0.0).to_pandas().period[MODES].values for each in models]
+    assert periods[0] == pytest.approx(periods[1], rel=0.02)
 
 
 def test_files_in_wind_give_the_operating_turbine(tmp_path):

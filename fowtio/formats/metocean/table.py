@@ -23,7 +23,8 @@ from fowtio.formats.metocean.columns import (
 )
 from fowtio.formats.metocean.times import TIME_PARTS, is_time
 from fowtio.formats.tables.cells import split
-from fowtio.formats.tables.table import CellTable, read_table
+from fowtio.formats.tables.read import read_table
+from fowtio.formats.tables.table import CellTable
 from fowtio.formats.units import is_unit, split_unit
 from fowtio.lazy import pd
 

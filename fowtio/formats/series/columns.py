@@ -13,7 +13,8 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.tables.cells import TIME_STAMP, is_missing, is_value
-from fowtio.formats.tables.table import CellTable, listed, read_table
+from fowtio.formats.tables.read import read_table
+from fowtio.formats.tables.table import CellTable, listed
 from fowtio.formats.text import number
 from fowtio.formats.units import channel_unit, split_unit
 from fowtio.lazy import pd

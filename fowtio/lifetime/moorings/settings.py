@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.errors import ModelError
-from fowtio.formats.tables.table import CellTable, read_table
+from fowtio.formats.tables.read import read_table
+from fowtio.formats.tables.table import CellTable
 from fowtio.progress import log
 from fowtio.study.line_strength import LineSpecification, line_specification, require_positive
 from fowtio.study.schemas.columns import NamedColumns, spreadsheet_columns

@@ -259,7 +259,7 @@ def _tip_clearance(model: Model) -> Iterator[Finding]:
 
 @check("input", "tower", "Check TowerBsHt.")
 def _tower_base(model: Model) -> Iterator[Finding]:
-    if model.tower.base_height < 0:
+    if model.tower.base_height < -0.01:  # m; less is the rounding of .lin files
         yield Finding(
             "base_height",
             "The tower lacks wave loads and buoyancy, although its base is below still water, at"

@@ -11,9 +11,9 @@ from fowtio.formats.csv_file import as_cell
 from fowtio.formats.metocean.columns import meaning_of
 from fowtio.formats.openfast.input import named_value, tokens
 from fowtio.formats.tables.layout import TableLayout, with_units
+from fowtio.formats.tables.read import completed, table_in
 from fowtio.formats.tables.sheets import Sheet
 from fowtio.formats.tables.stated_units import Mention, UnitConflict, mentions, stated_unit
-from fowtio.formats.tables.table import completed, table_in
 from fowtio.formats.text import is_number, number, read_lines
 from fowtio.formats.units import conversion, is_unit, number_and_unit
 from fowtio.formats.version import check_first_line
@@ -24,6 +24,8 @@ from fowtio.study.schemas.kinds import number as number_kind
 from fowtio.study.schemas.migrations import UNIT, migrated
 from fowtio.study.schemas.scanning import Given, head_text, scan
 from fowtio.study.schemas.schema import Contents, Schema, TableSchema, Value, shipped
+
+_START_OF_DESCRIPTION = re.compile(r"^[-–!#\s]+(?!min\b|[-–!#\s])")  # "min" is a minimum
 
 
 def read_by_schema(schema: Schema, name: str | Path) -> Contents:
@@ -53,11 +55,8 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
     check_first_line(path, lines[0])
     contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
     values, name = named_value(tokens(contents.title)) or ([], "")
-    if (
-        values
-        and name.lower() in schema.items()
-        and all(is_number(v) or v[0] == '"' for v in values)
-    ):
+    is_value = values and all(is_number(word) or word.startswith('"') for word in values)
+    if is_value and name.lower() in schema.items():
         contents.problem("", f"the second line is the title; put one above {name}", 2)
 
     found = scan(schema, lines, contents)
@@ -75,9 +74,8 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
             given = found.get(name) or Given(table, 0, None, set())
             _check_length(table, given, contents)
             if given.rows:
-                _read_table(
-                    table, given, lines, _mentions(schema, given, lines, preamble), contents
-                )
+                texts = _mentions(schema, given, lines, preamble)
+                _read_table(table, given, lines, texts, contents)
     return contents
 
 
@@ -100,9 +98,8 @@ def _mentions(
 
     def may_mean_it(mention: Mention) -> bool:
         """Return whether a text names this input, or no other."""
-        return names(given.item, mention) or not any(
-            names(i, mention) for i in schema.items().values()
-        )
+        named = [item for item in schema.items().values() if names(item, mention)]
+        return not named or given.item in named
 
     # These texts only cast doubt on a value without a unit. The preamble passes into the studies
     # that fowtio derives from this one, and a comment below may belong to what follows.
@@ -125,19 +122,16 @@ def _entry_text(given: Given, text: str, texts: Sequence[Mention], contents: Con
         return written
     wanted = item.kind.unit
     description = "".join(re.split(rf"(?i)\s{item.name}\b", text, maxsplit=1)[1:])
-    # It may also begin with the unit, or be nothing else.
-    described = list(
-        mentions(given.line, re.sub(r"^[-–!#\s]+(?!min\b|[-–!#\s])", ": ", description))
-    )
+    description = _START_OF_DESCRIPTION.sub(": ", description)  # a unit may follow directly
+    described = list(mentions(given.line, description))
     described = [m for m in described if m.sign] or described
     fitting = [m for m in described if conversion(m.unit, wanted)]
-    # A description may speak of other quantities, but not in the place of its unit.
-    is_composite = wanted and not is_unit(wanted)
     misfits = [m for m in described if m not in fitting]
-    in_place = [
-        m for m in misfits if m.is_last or m.sign in ("(", "[") or (wanted and m.sign == ":")
-    ]
-    misfits = misfits if is_composite else [] if fitting else in_place
+    # A description may speak of other quantities, but not in the place of its unit. For a
+    # composite unit, no dimension tells them apart.
+    if is_unit(wanted) or not wanted:
+        signs = ("(", "[", ":") if wanted else ("(", "[")
+        misfits = [] if fitting else [m for m in misfits if m.is_last or m.sign in signs]
     try:
         if len({conversion(m.unit, wanted) for m in fitting}) > 1:
             raise UnitConflict(item.name, fitting[-1], fitting[0].unit)

@@ -219,15 +219,13 @@ def _add_line(table: Given, line: int, text: str, contents: Contents) -> None:
         table.head.append(line)
         return
 
-    values = {*contents.blank, *(word for c in table.item.columns for word in c.kind.options)}
+    # Words alone are a subheading, unless they can be the values of a row.
     is_words = is_subheading(" ".join(cells)) or (len(cells) == 1 and REMARK.match(cells[0]))
+    values = {*contents.blank, *(word for c in table.item.columns for word in c.kind.options)}
     columns = (table.item.column(split_unit(heading)[0]) for heading in table.headings[1:])
-    has_numbers = any(column and column.kind.expected.startswith("a number") for column in columns)
-    if (
-        is_words
-        and (has_numbers or len(cells) != width)
-        and values.isdisjoint(map(str.lower, cells[1:]))
-    ):
+    needs_numbers = any(c and c.kind.expected.startswith("a number") for c in columns)
+    fills_row = len(cells) == width and not needs_numbers
+    if is_words and not fills_row and values.isdisjoint(map(str.lower, cells[1:])):
         table.comments.add(line)
         return
     first, *others = cells[width:] or ["#"]
