@@ -37,6 +37,7 @@ settings.register_profile("fowtio", deadline=None, suppress_health_check=[Health
 settings.load_profile("fowtio")
 
 OC4 = ROOT / "validation" / "oc4_deepcwind"
+_START = pytest.StashKey[float]()
 
 
 @pytest.hookimpl(wrapper=True)
@@ -65,6 +66,22 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         absent = [folder for folder in mark.args if not (SHARED / folder).is_dir()]
         if absent:
             item.add_marker(pytest.mark.skip(f"third-party files are absent: {', '.join(absent)}"))
+
+
+def _processor_time() -> float:
+    """Return the time [s] of this process, and of the programs that it has run."""
+    return sum(os.times()[:4])
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    item.stash[_START] = _processor_time()
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_teardown(item: pytest.Item) -> None:
+    """Record the processor time of a test for .ci/processor_times.py."""
+    item.user_properties.append(("processor_time", f"{_processor_time() - item.stash[_START]:.2f}"))
 
 
 def pytest_collection_finish():
