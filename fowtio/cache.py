@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import atexit
 import hashlib
-import json
 import os
 import sys
+import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from dataclasses import fields, is_dataclass
+from dataclasses import is_dataclass
 from functools import cache
 from importlib import metadata
 from pathlib import Path
@@ -25,9 +25,17 @@ import numpy as np
 import platformdirs
 import scipy
 
-from fowtio.atomic import remove_file, store_arrays, stored_arrays, write_file
+from fowtio.atomic import (
+    path_inside,
+    remove_file,
+    remove_files,
+    store_arrays,
+    stored_arrays,
+    write_file,
+)
 from fowtio.errors import OutputError
 from fowtio.lazy import imported
+from fowtio.packing import DAMAGED, pack, unpack
 from fowtio_model.compiled import hooks
 from fowtio_model.reuse import read_only
 from fowtio_model.values import fingerprint
@@ -36,6 +44,7 @@ CACHE_VARIABLE, REUSE_VARIABLE = "FOWTIO_CACHE", "FOWTIO_REUSE"
 SIZE_VARIABLE = "FOWTIO_CACHE_MB"
 MAX_BYTES = 200e6  # of the stored values, by default; about 400 closed-loop simulations
 _BETWEEN_CHECKS = 0.05  # of that limit; listing the folder takes longer than writing a value
+_WEEK = 7 * 86_400  # s
 _PACKAGES = ("fowtio", "fowtio_model")
 
 _in_memory: dict[str, dict[str, Any]] = defaultdict(dict)
@@ -153,22 +162,40 @@ def memory_cached[T](kind: str, key: str | None, compute: Callable[[], T], count
 def disk_cached[T](kind: str, key: str | None, compute: Callable[[], T], count: int = 8) -> T:
     """Return a value as `memory_cached` does, but look in the cache folder before computing it.
 
-    The value consists of arrays, numbers, strings, tuples, dictionaries with string keys, and
-    dataclasses of `model`. A damaged file is replaced, and a folder that cannot be written is not
-    used. The oldest files are deleted beyond `MAX_BYTES`.
+    The value is one that `fowtio.packing` takes, and its classes are dataclasses of `model`. A
+    damaged file is replaced, and a folder that cannot be written is not used. The oldest files are
+    deleted beyond `MAX_BYTES`.
     """
 
     def from_file() -> T:
         path = cache_folder() / "values" / f"{kind}-{key}.npz"
-        with suppress(LookupError, ValueError):
+        with suppress(*DAMAGED):
             if arrays := stored_arrays(path):
-                return _decoded(json.loads(arrays["structure"].item()), arrays)
+                return unpack(arrays, _model_classes())
         value = compute()
         with suppress(OSError, OutputError):
             _write(path, value)
         return value
 
     return memory_cached(kind, key, compute if key is None else from_file, count)
+
+
+@contextmanager
+def unfinished_folder(key: str | None) -> Iterator[Path | None]:
+    """Yield the folder for the finished parts of a job, which is deleted if the job ends well.
+
+    There is none without a `key`, or if the cache cannot be written. The parts of jobs that were
+    not continued are deleted after a week.
+    """
+    parent = cache_folder() / "unfinished"
+    if key is None or not is_writable(parent):
+        yield None
+        return
+    yield parent / key
+    with suppress(OSError, OutputError):
+        for folder in parent.iterdir():
+            if folder.name == key or folder.stat().st_mtime < time.time() - _WEEK:
+                remove_files(path_inside(parent, folder.name), "*.npz")
 
 
 def forget(kind: str | None = None) -> None:
@@ -192,9 +219,7 @@ def _code_version() -> bytes:
 
 def _write(path: Path, value: object) -> None:
     """Store a value, and delete the oldest files of its folder beyond `MAX_BYTES`."""
-    arrays: dict[str, Any] = {}
-    structure = json.dumps(_encoded(value, arrays))
-    size = store_arrays(path, {"structure": structure.encode(), **arrays})
+    size = store_arrays(path, pack(value))
 
     # The first value that a process writes also starts a check.
     limit = _size_limit()
@@ -221,40 +246,12 @@ def _delete_oldest(folder: Path, limit: float) -> None:
             remove_file(folder, name)
 
 
-def _encoded(value: object, arrays: dict[str, Any]) -> object:
-    """Encode a value for JSON; arrays, containers and dataclasses become [type, content].
-
-    Each array is added to `arrays`, and its key there is the content.
-    """
-    if isinstance(value, np.ndarray | np.generic):
-        arrays[name := f"array{len(arrays)}"] = value
-        return ["array", name]
-    if isinstance(value, tuple):
-        return ["tuple", [_encoded(item, arrays) for item in value]]
-    if isinstance(value, dict):
-        return ["dict", {name: _encoded(item, arrays) for name, item in value.items()}]
-    if is_dataclass(value):
-        items = {item.name: _encoded(getattr(value, item.name), arrays) for item in fields(value)}
-        return [f"{type(value).__module__}:{type(value).__name__}", items]
-    return value
-
-
-def _decoded(value: Any, arrays: Any) -> Any:
-    """Rebuild a value from the JSON structure and the named arrays that `_encoded` made."""
-    if not isinstance(value, list):
-        return value
-    kind, content = value
-    if kind == "array":
-        return arrays[content][()]  # [()] turns an array without axes back into a scalar
-    if kind == "tuple":
-        return tuple(_decoded(item, arrays) for item in content)
-    items = {name: _decoded(item, arrays) for name, item in content.items()}
-    if kind == "dict":
-        return items
-    # Any other kind names a dataclass. Only those of the model are built from a file.
-    module, name = kind.split(":")
-    if not module.startswith("fowtio_model.") or not is_dataclass(
-        cls := vars(sys.modules[module])[name]
-    ):
-        raise ValueError(f"{kind} is no data type of the model")
-    return cls(**items)  # type: ignore[operator]
+def _model_classes() -> dict[str, type]:
+    """Return the dataclasses of the physics by name; no others are built from a file."""
+    modules = [m for name, m in list(sys.modules.items()) if name.startswith("fowtio_model.")]
+    return {
+        name: item
+        for module in modules
+        for name, item in vars(module).items()
+        if isinstance(item, type) and item.__module__ == module.__name__ and is_dataclass(item)
+    }

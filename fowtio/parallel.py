@@ -3,25 +3,30 @@
 from __future__ import annotations
 
 import os
+import time
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from contextvars import copy_context
+from functools import partial
 from multiprocessing import parent_process
 from pathlib import Path
 from threading import current_thread, main_thread
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 from threadpoolctl import threadpool_limits
 
 from fowtio.atomic import path_inside, store_arrays, stored_arrays, write_file
+from fowtio.capacity import memory_limit
 from fowtio.errors import ModelError, install_hint
 from fowtio.lazy import joblib
 from fowtio.progress import ProgressBar, log, prefixed
 
 _MOST_THREADS = 4  # more would wait for Python between the calls of compiled code
+_WORKER_START = 2.0  # s, in which a new process imports fowtio and loads its compiled code
+_WORKER_MEMORY = 1.5e9  # bytes that are allowed for each process
 
 
 def in_threads[Item, Result](
@@ -48,14 +53,15 @@ def in_threads[Item, Result](
 
 @contextmanager
 def workers(
-    jobs: int = 1, cluster: str | None = None, *, threads: bool = False
+    jobs: int | None = 1, cluster: str | None = None, *, threads: bool = False
 ) -> Iterator[Callable[..., list]]:
     """Yield a function like `run_tasks` that runs on single-threaded workers.
 
     Parameters
     ----------
-    jobs : int
-        Number of processes or threads on this machine.
+    jobs : int or None
+        Number of processes or threads on this machine. With None, all cores are used as soon as
+        the `efforts` of the tasks, which must be in seconds, make that worthwhile.
     cluster : str, optional
         Address of a Dask scheduler whose workers are used instead, host:port.
     threads : bool
@@ -74,11 +80,19 @@ def workers(
     elif threads:
         with threadpool_limits(1), joblib.parallel_config("threading", n_jobs=jobs):
             yield run_tasks
+    elif jobs is None:
+        yield partial(run_tasks, spread=_where_faster)
     else:
-        # joblib replaces a worker that was idle or has grown, and loses no task by that.
-        warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
-        with _safe_path(), joblib.parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
+        with _processes(jobs):
             yield run_tasks
+
+
+@contextmanager
+def _processes(count: int) -> Iterator[None]:
+    # joblib replaces a worker that was idle or has grown, and loses no task by that.
+    warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
+    with _safe_path(), joblib.parallel_config("loky", n_jobs=count, inner_max_num_threads=1):
+        yield
 
 
 @contextmanager
@@ -97,6 +111,44 @@ def _safe_path() -> Iterator[None]:
         os.environ.update({} if before is None else {name: before})
 
 
+class _Pending(NamedTuple):
+    number: int
+    compute: Callable[[], Any]
+    effort: float
+
+
+def _finished(task: _Pending) -> tuple[int, Any]:
+    return task.number, task.compute()
+
+
+def _here(tasks: list[_Pending]) -> Iterator[tuple[int, Any]]:
+    return map(_finished, tasks)
+
+
+def _on_workers(tasks: list[_Pending]) -> Iterator[tuple[int, Any]]:
+    return joblib.Parallel(return_as="generator_unordered")(map(joblib.delayed(_finished), tasks))
+
+
+def _where_faster(tasks: list[_Pending]) -> Iterator[tuple[int, Any]]:
+    """Work in this process, until workers would save more time than it takes to start them."""
+    cores = int(min(os.process_cpu_count() or 1, memory_limit() / _WORKER_MEMORY))
+    spent = expected = 0.0
+    for k, task in enumerate(tasks):
+        efforts = [later.effort for later in tasks[k:]]
+        count = min(cores, len(efforts))
+        saving = sum(efforts) - max(sum(efforts) / max(count, 1), *efforts)
+        if saving * (spent / expected if expected else 1.0) > _WORKER_START:
+            with _processes(min(count, joblib.cpu_count())):  # this knows the limit of a container
+                finished = _on_workers(tasks[k:])
+            yield from finished
+            return
+        start = time.perf_counter()
+        result = _finished(task)
+        if k:  # the first task also loads the compiled code
+            spent, expected = spent + time.perf_counter() - start, expected + task.effort
+        yield result
+
+
 def run_tasks(
     function: Callable[[Any], Any],
     tasks: Sequence,
@@ -105,6 +157,8 @@ def run_tasks(
     sizes: Sequence[int] | None = None,
     efforts: Sequence[float] | None = None,
     on_result: Callable[[Any], object] = lambda result: None,
+    receive: Callable[[Any], Any] = lambda result: result,
+    spread: Callable[[list[_Pending]], Iterator[tuple[int, Any]]] = _on_workers,
 ) -> list:
     """Return the results of a function for every task, in order, on the workers in use.
 
@@ -125,35 +179,40 @@ def run_tasks(
         The expected time of each task in any unit, if it is not proportional to its size.
     on_result : callable, optional
         It receives each new result as soon as that is known.
+    receive : callable, optional
+        What it returns for a new or a stored result takes the place of that.
+    spread : callable, optional
+        Yields the results of the pending tasks with their numbers, in any order.
     """
     files = [None] * len(tasks) if files is None else files
-    results = [None if file is None else stored_arrays(file) for file in files]
-    pending = [k for k, result in enumerate(results) if result is None]
+    results: dict[int, Any] = {}
+    for k, file in enumerate(files):
+        if file is not None and (stored := stored_arrays(file)) is not None:
+            results[k] = receive(stored)
+    pending = [k for k in range(len(tasks)) if k not in results]
     counts = sizes or [1] * len(tasks)
     efforts = efforts or counts
     done = sum(counts) - sum(counts[k] for k in pending)
     bar = ProgressBar(message, done, sum(counts), sum(efforts[k] for k in pending))
 
-    work = (joblib.delayed(_run_task)(k, function, tasks[k]) for k in pending)
-    finished = joblib.Parallel(return_as="generator_unordered")(work)
+    finished = spread([_Pending(k, partial(function, tasks[k]), efforts[k]) for k in pending])
     while True:
         if message:
             log.info(str(bar) if sizes else message % (bar.done, bar.total))
         with prefixed(bar if sizes else ""):  # with a single job, `next` runs the task
-            k, result = next(finished, (None, {}))
-        if k is None:  # all tasks have finished
-            return results
+            k, result = next(finished, (-1, {}))
+        if k < 0:  # all tasks have finished
+            return [results[k] for k in range(len(tasks))]
         bar.advance(counts[k], efforts[k])
         on_result(result)
-        if (file := files[k]) is None:
-            results[k] = result
-        else:
+        if (file := files[k]) is not None:
             store_arrays(file, result)
-            results[k] = {name: np.asarray(values) for name, values in result.items()}
+            result = {name: np.asarray(values) for name, values in result.items()}
+        results[k] = receive(result)
 
 
-def _run_task(number: int, function: Callable[[Any], Any], task: Any) -> tuple[int, Any]:
-    return number, function(task)
+run_here = partial(run_tasks, spread=_here)
+"""`run_tasks` in this process, whatever workers are in use."""
 
 
 def claim_folder(folder: Path, name: str, text: str) -> None:

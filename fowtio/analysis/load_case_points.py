@@ -13,7 +13,6 @@ from fowtio.errors import ModelError, require_type
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.settings import Settings
 from fowtio_model.environment.sea import SeaState
-from fowtio_model.mooring.system import MooringState
 from fowtio_model.reuse import cached_property
 
 
@@ -51,11 +50,6 @@ class OperatingPoints:
     def linear(self) -> Self:
         """The same points, whose load cases are not corrected by nonlinear records."""
         return replace(self, settings=self.settings.linear)
-
-    @property
-    def mooring_states(self) -> list[MooringState]:
-        """The static moorings at each operating point; empty for a free floater."""
-        return [point.mean.mooring for point in self.points if point.mean.mooring is not None]
 
     def label(self, point: OperatingPoint) -> str:
         """Return the label of an operating point, with its first load case if it is ambiguous."""
@@ -109,7 +103,16 @@ def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) 
     return OperatingPoints(model=model, settings=settings, cases=(), points=()).with_cases(cases)
 
 
-def as_operating_points(model: Model | OperatingPoints) -> OperatingPoints:
+class Analysis:
+    """The results of load cases, which other jobs take in place of a model."""
+
+    @property
+    def analysed(self) -> OperatingPoints:
+        """The model with the load cases, the settings and the operating points that are at hand."""
+        raise NotImplementedError
+
+
+def as_operating_points(model: Model | OperatingPoints | Analysis) -> OperatingPoints:
     """Return a model with the load cases and settings of its study; results keep their own.
 
     Raises
@@ -119,6 +122,8 @@ def as_operating_points(model: Model | OperatingPoints) -> OperatingPoints:
     """
     if isinstance(model, OperatingPoints):
         return model
+    if isinstance(model, Analysis):
+        return model.analysed.with_cases(model.analysed.cases)
     require_type("model", model, Model, "the result of fowtio.build or fowtio.analyse")
     if model.source is None:
         raise ModelError(

@@ -8,7 +8,6 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
@@ -104,8 +103,6 @@ class LoadCaseResult:
         The effects that the statistics still lack, if the analysis has looked for them.
     known_spectra : ChannelSpectra or None
         The `fixed_frame_spectra`, if the analysis has computed them.
-    known_alerts : tuple of Alert, or None
-        What the checks found in a result whose equations are released.
     """
 
     model: Model
@@ -121,7 +118,6 @@ class LoadCaseResult:
     correction: Correction | None = None
     known_nonlinearities: tuple[Nonlinearity, ...] | None = None
     known_spectra: ChannelSpectra | None = None
-    known_alerts: tuple[Alert, ...] | None = None
 
     __repr__ = brief_repr
 
@@ -243,7 +239,7 @@ class Results(OperatingPoints):
         return iter(self.case_results)
 
     def __getitem__(self, key: int | str) -> LoadCaseResult:
-        return self.case_results[position_of(key, [item.case for item in self.case_results])]
+        return self.case_results[position_of(key, [item.case.name for item in self.case_results])]
 
     @cached_property
     def statistics(self) -> Statistics:
@@ -251,11 +247,10 @@ class Results(OperatingPoints):
         return stack([item.all_statistics for item in self.case_results])
 
 
-def position_of(key: int | str, cases: list[LoadCase]) -> int:
+def position_of(key: int | str, names: list[str]) -> int:
     """Return the position of a load case that is given by its position or its unique name."""
     if not isinstance(key, str):
         return key
-    names = [case.name for case in cases]
     if key not in names:
         raise KeyError(f"there is no result of a load case {key!r}; {suggestion(key, names)}")
     if (count := names.count(key)) > 1:

@@ -11,6 +11,7 @@ from fowtio.cli.options import (
     IMAGES,
     OUT,
     PDF,
+    PROCESSES,
     WIND_SPEEDS,
     WITH_INPUTS,
     examples,
@@ -55,6 +56,8 @@ def run(
     explore: Annotated[
         bool, typer.Option("--explore", help="write only the interactive page, with all sliders")
     ] = False,
+    jobs: PROCESSES = None,
+    dask: Annotated[str | None, option("address of a Dask scheduler, host:port")] = None,
 ) -> Document:
     """Analyse studies: periods, RAOs, responses and loads.
 
@@ -64,9 +67,11 @@ def run(
     With --explore, the command writes explorer.html for one or two studies. This page has sliders
     for sea state and wind, and every slider position is a solved load case.
     """
+    from fowtio.parallel import workers
+    from fowtio.results.analysis import build
     from fowtio.results.batch import RunOptions, run_studies
-    from fowtio.results.explorer.page import write_explorer
-    from fowtio.study.building.operating_points import assemble_study
+    from fowtio.results.explorer.page import explore_designs
+    from fowtio.results.runner import Work
     from fowtio.study.study_file import load
 
     if not figures:
@@ -79,6 +84,8 @@ def run(
             pdf=pdf,
             with_inputs=with_inputs,
             sensitivities=sensitivities,
+            jobs=jobs,
+            cluster=dask,
         )
         return run_studies(cases, out, options)
     refuse_options(
@@ -87,10 +94,13 @@ def run(
     if len(cases) > 2:
         raise typer.BadParameter("--explore shows one study or two")
     folder = output_folder(out, "_and_".join(case.stem for case in cases))
-    page = write_explorer(
-        [assemble_study(load(case)) for case in cases], path_inside(folder, EXPLORER)
+    models = [build(load(case).with_needed_linearisations()) for case in cases]
+    page = path_inside(folder, EXPLORER)
+    with workers(jobs, dask) as on_workers:
+        errors = explore_designs(models, page, Work(on_workers))
+    return Document(
+        alerts=errors, summary=[Verbatim(str(page))], data={"page": page}, passed=not errors
     )
-    return Document(summary=[Verbatim(str(page))], data={"page": page})
 
 
 @app.command(

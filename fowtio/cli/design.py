@@ -170,7 +170,7 @@ def tune(
     from fowtio.design.tuning.tune import tune as tune_model
     from fowtio.lifetime.site import load_site
     from fowtio.report.folder import write_document
-    from fowtio.results.study_results import build
+    from fowtio.results.analysis import build
 
     tuning = tune_model(
         build(study),

@@ -184,8 +184,8 @@ def simulate(
     folder = output_folder(out, path.stem)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         from fowtio.formats.openfast.wind_files import is_uniform_wind
+        from fowtio.results.analysis import build
         from fowtio.results.simulation import write_simulation_of
-        from fowtio.results.study_results import build
 
         fmu_options = "controller inputs library allow_deck_libraries discard start"
         refuse_options(context, fmu_options, "it needs an FMU")

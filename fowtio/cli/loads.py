@@ -1,5 +1,6 @@
 """Commands that evaluate sites and lifetime loads."""
 
+import os
 from dataclasses import replace
 from math import radians
 from pathlib import Path
@@ -14,6 +15,7 @@ from fowtio.cli.options import (
     IMAGES,
     OUT,
     PDF,
+    PROCESSES,
     WITH_INPUTS,
     examples,
     folder_option,
@@ -162,7 +164,7 @@ def loads(
     return_period: Annotated[
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
-    jobs: Annotated[int, typer.Option(min=1, help="processes")] = 1,
+    jobs: PROCESSES = None,
     figures: FIGURES = True,
     images: IMAGES = False,
     pdf: PDF = False,
@@ -230,12 +232,12 @@ def loads(
     from fowtio.lifetime.moorings.settings import read_line_strength
     from fowtio.lifetime.site import load_site
     from fowtio.lifetime.sources import chosen_cases, read_cases
-    from fowtio.lifetime.streaming import Work
     from fowtio.lifetime.verdict.plan import write_plan
     from fowtio.lifetime.verdict.report import fatigue_document
     from fowtio.lifetime.verdict.study import fatigue_study, tower_section
     from fowtio.parallel import workers
     from fowtio.report.folder import write_document
+    from fowtio.results.runner import Work
     from fowtio.study.building.model import build
     from fowtio.study.design_physics import with_design_physics
     from fowtio.study.load_case_table import LoadCases
@@ -312,7 +314,9 @@ def loads(
         else:
             model, _ = with_design_physics(model)
         planned = with_design_current(load_cases, model, site_data, settings.with_basis_of(study))
-        return write_plan(planned, model, site_data, folder, command, jobs)
+        return write_plan(
+            planned, model, site_data, folder, command, jobs or os.process_cpu_count() or 1
+        )
 
     unfinished = path_inside(folder, "unfinished")
     with workers(jobs, dask) as run:

@@ -98,6 +98,9 @@ CASE = Annotated[
 ]
 OUT = Annotated[Path | None, folder_option("none, nothing is written")]
 FIGURES = Annotated[bool, option("draw the figures of the report")]
+PROCESSES = Annotated[
+    int | None, typer.Option(min=1, help="processes; default: all cores, if that saves time")
+]
 IMAGES = Annotated[
     bool, typer.Option("--images", help="also write the figures as PNG and SVG files")
 ]

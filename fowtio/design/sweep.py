@@ -7,6 +7,7 @@ grid. The corners are therefore solved both ways, and the grid shrinks until the
 
 from __future__ import annotations
 
+import json
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
@@ -16,10 +17,11 @@ from itertools import permutations, product
 from typing import Any, Literal, NamedTuple
 from uuid import uuid4
 
+import FAILED
 import numpy as np
 from numpy.typing import ArrayLike
 
-from fowtio.alerts import ERROR, FAILED
+from fowtio.alerts import ERROR, WARNING, Alert, by_cause
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.locked_rotors import locked_rotors
@@ -38,8 +40,10 @@ from fowtio.lifetime.verdict.study import fatigue_study
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point, log, silenced
 from fowtio.report.quantities import compared_channels
+from fowtio.report.serialise import plain
 from fowtio.report.terminal import progress_line
-from fowtio.results.study_results import analyse
+from fowtio.results.analysis import analyse
+from fowtio.results.case_result import CaseResult
 from fowtio_model.conventions import HOURS_PER_YEAR
 from fowtio_model.dynamics.settings import Settings
 from fowtio_model.loads.channels import ROTOR_CHANNELS
@@ -96,6 +100,7 @@ class _Outcome:
     reused: bool = False
     error: float = np.nan
     periods: Mapping[str, float] = field(default_factory=dict)
+    warnings: tuple[Alert, ...] = ()
 
 
 @dataclass(frozen=True, eq=False)
@@ -162,9 +167,11 @@ class _Solver:
         except _NO_SOLUTION as error:
             return _Outcome(reason=str(error))
         error_of_reuse = reuse_error(reused.statistics, full.statistics) if reused else np.nan
-        return _Outcome(full.statistics, error=error_of_reuse, periods=_periods(full))
+        warnings = tuple(alert for alert in full.alerts if alert.severity == WARNING)
+        periods = _periods(full.solution)
+        return _Outcome(full.statistics, error=error_of_reuse, periods=periods, warnings=warnings)
 
-    def _in_full(self, model: Model, case: int) -> LoadCaseResult:
+    def _in_full(self, model: Model, case: int) -> CaseResult:
         results = analyse(model, [self.cases[case]], self.settings)
         if errors := [alert.message for alert in results.alerts if alert.severity == ERROR]:
             raise ModelError(" ".join(errors))
@@ -176,7 +183,7 @@ class _Solver:
         def reference() -> list[LoadCaseResult]:
             """Return the reference result if it is reusable; a list, because None is not cached."""
             try:
-                result = self._in_full(self.model, case)
+                result = self._in_full(self.model, case).solution
             except _NO_SOLUTION:
                 return []
             # The extremes of a parked rotor at an unknown azimuth need further rotor positions.
@@ -263,7 +270,8 @@ def sweep(
         `mode` in place of `channel`. Judged variants have the `verdict` of `fatigue_study` with
         its `verdict_reason`, the `utilisation` of each `criterion`, `tower_mass` [kg], `tower_life`
         [years] with its `weakest_height` [m], `tower_utilisation` and `frequency_margin`. Variants
-        of the `hull` alone also have their `cost` [EUR].
+        of the `hull` alone also have their `cost` [EUR]. The attribute `alerts` holds the warnings
+        of the variants that were solved in full, as JSON.
 
     Raises
     ------
@@ -311,7 +319,11 @@ def sweep(
     dataset = _dataset({parameter.name: parameter.values for parameter in varied}, cases, outcomes)
     if failed := [outcome.reason for outcome in outcomes.values() if outcome.reason]:
         log.warning(f"{len(failed)} of {len(outcomes)} results are NaN. The first: {failed[0]}")
-    return dataset.assign(verdicts).assign_attrs(reuse_tolerance=tolerance)
+    alerts = by_cause(alert for outcome in outcomes.values() for alert in outcome.warnings)
+    for alert in alerts:
+        log.warning(f"In the variants that were solved in full: {alert.message}")
+    listed = json.dumps(plain(alerts))
+    return dataset.assign(verdicts).assign_attrs(reuse_tolerance=tolerance, alerts=listed)
 
 
 def _is_tube(parameter: _Parameter) -> bool:

@@ -17,6 +17,7 @@ from fowtio.formats.netcdf import write_dataset
 from fowtio.lazy import h5py, xr
 
 COMPLEX = "Re{X e^(+i omega t)}"
+RECORD = {"tree": "record_tree", "numbers": "record_numbers"}  # the arrays of `fowtio.packing`
 
 
 def variable(dims: str, values: ArrayLike, long_name: str = "", units: str = "") -> xr.Variable:
@@ -33,8 +34,8 @@ def write_netcdf(path: str | Path, data: xr.Dataset, rows: Iterable[xr.Dataset] 
     write_dataset(path, without_complex(data), map(without_complex, rows))
 
 
-def read_results(path: str | Path) -> xr.Dataset:
-    """Return the results of a study as labelled arrays.
+def read_results(path: str | Path, *, with_record: bool = False) -> xr.Dataset:
+    """Return the results of a study as labelled arrays, on request with the variables `RECORD`.
 
     Returns
     -------
@@ -58,7 +59,7 @@ def read_results(path: str | Path) -> xr.Dataset:
         )
     if "alerts" not in data.attrs:
         data.attrs["alerts"] = json.dumps(_alerts_of_notes(data.attrs.get("notes", "")))
-    return _with_complex(data)
+    return _with_complex(data if with_record else data.drop_vars(RECORD.values(), errors="ignore"))
 
 
 def _alerts_of_notes(notes: str) -> list[dict[str, Any]]:

@@ -15,12 +15,12 @@ from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.lifetime.load_cases import for_extremes, within_turbine_data
 from fowtio.lifetime.load_table import Failure, LoadTable, load_table
-from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.study import FatigueStudy
 from fowtio.progress import prefixed
 from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.used_inputs import InputCopies
+from fowtio.results.runner import Work
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import ADDED
 from fowtio.study.load_cases import LOAD_CASES, load_case_row

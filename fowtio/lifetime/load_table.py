@@ -13,8 +13,9 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.line_loads import MooringLoads
-from fowtio.lifetime.streaming import Row, Work, solve_rows
+from fowtio.lifetime.streaming import Row, solve_rows
 from fowtio.results.checks import input_alerts, table_alerts
+from fowtio.results.runner import Work
 from fowtio_model.conventions import HOURS_PER_YEAR
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.settings import Settings

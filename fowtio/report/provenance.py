@@ -35,6 +35,8 @@ class Provenance:
         The words of the command that repeats the result; empty if no command does.
     settings, changes : mapping of str to str
         The numerical settings, and the values that differ from the input files, with their units.
+    software : mapping of str to str
+        The `versions` that made the result, unless they are the present ones.
     with_inputs : bool
         Whether the folder of the results gets copies of all input files, and not only the study.
     """
@@ -43,7 +45,21 @@ class Provenance:
     command: Sequence[str | Path] = ()
     settings: Mapping[str, str] = field(default_factory=dict)
     changes: Mapping[str, str] = field(default_factory=dict)
+    software: Mapping[str, str] = field(default_factory=dict)
     with_inputs: bool = False
+
+    @classmethod
+    def from_json(cls, text: str) -> Self:
+        """Return the provenance whose `json` this is. Its files are named, but not at hand."""
+        data = json.loads(text)
+        files = [LoggedFile(Path(f["path"]), f["size"], f["sha256"]) for f in data["files"]]
+        return cls(
+            log=FileLog({(file.path, file.sha256): file for file in files}),
+            command=[word.strip('"') for word in re.findall(r'"[^"]*"|\S+', data["command"])],
+            settings=data["settings"],
+            changes=data["changes"],
+            software=data["versions"],
+        )
 
     def completed(self) -> Self:
         """Return the provenance with the words and the further files of the running command."""
@@ -106,7 +122,7 @@ class Provenance:
         """Return everything as JSON data."""
         return {
             "command": self.command_line(),
-            "versions": versions(),
+            "versions": dict(self.software) or versions(),
             "settings": dict(self.settings),
             "changes": dict(self.changes),
             "files": [
@@ -121,7 +137,7 @@ class Provenance:
 
     def version_table(self) -> Table:
         """Return the versions of the software."""
-        return _texts("versions", "Versions", "Software | Version", versions())
+        return _texts("versions", "Versions", "Software | Version", self.software or versions())
 
     def change_table(self) -> Table | None:
         """Return the values that differ from the input files; None without any."""

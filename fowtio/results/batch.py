@@ -2,31 +2,36 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
 from fowtio.alerts import has_errors, with_count
-from fowtio.analysis.analyse import analyse
 from fowtio.atomic import path_inside, safe_name
+from fowtio.cache import content_key, unfinished_folder
 from fowtio.capacity import require_capacity
 from fowtio.errors import CaseError, FowtioError, ModelError, Problem
 from fowtio.formats.file_log import current_command, logged_command
+from fowtio.parallel import workers
 from fowtio.progress import prefixed
 from fowtio.report.document import EXPLORER, Document, Verbatim
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, joined, marked
+from fowtio.results.analysis import StudyModel, build
+from fowtio.results.collect import Keep, collect_results, solve_study
 from fowtio.results.explorer.page import write_explorer
 from fowtio.results.farm import FarmResults, run_farm
+from fowtio.results.inputs import provenance_of
 from fowtio.results.key_figures import governing_figures
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
 from fowtio.results.report.sensitivities import with_sensitivities
+from fowtio.results.runner import Job, Work
 from fowtio.results.sensitivities import Sensitivities, ranked_inputs
-from fowtio.results.study_results import StudyModel, StudyResults, build, solve_study
+from fowtio.results.study_results import StudyResults
 from fowtio.scratch import ArrayStore
 from fowtio.study.building.farm import build_farm
 from fowtio.study.study_file import Study, load
@@ -49,6 +54,8 @@ class RunOptions:
         Whether the report is also printed.
     sensitivities : bool
         Whether the inputs are ranked by their effect on the key figures.
+    jobs, cluster
+        Where the load cases are solved; see `workers`.
     """
 
     figures: bool = True
@@ -57,6 +64,8 @@ class RunOptions:
     pdf: bool = False
     with_inputs: bool = False
     sensitivities: bool = False
+    jobs: int | None = None
+    cluster: str | None = None
 
 
 def run_studies(
@@ -91,8 +100,12 @@ def run_studies(
             # The results of one study name no file of the others.
             others = {path.absolute() for path in paths} - {study.path.absolute()}
             words = [word for word in current_command()[0] if word not in others]
-            with prefixed("" if single else label), logged_command(words):
-                documents[label] = _run(study, folder, options)
+            with (
+                prefixed("" if single else label),
+                logged_command(words),
+                workers(options.jobs, options.cluster) as run,
+            ):
+                documents[label] = _run(study, folder, options, run)
         except FowtioError as error:
             errors.append(error)
     if not documents:
@@ -108,7 +121,7 @@ def _subfolder(out: Path | None, label: str) -> Path:
     return path_inside(out or path_inside(".", "results"), *map(safe_name, label.split("/")))
 
 
-def _run(study: Study, folder: Path, options: RunOptions) -> Document:
+def _run(study: Study, folder: Path, options: RunOptions, run: Callable[..., list]) -> Document:
     """Analyse a study or farm, and write its files if any load case has a result."""
     results: FarmResults | StudyResults
     explorer_files = {}
@@ -120,10 +133,15 @@ def _run(study: Study, folder: Path, options: RunOptions) -> Document:
     else:
         model = build(study.with_needed_linearisations())
         _check_study_size(model, len({c.variant for c in study.variants}), options.figures)
-        results = solve_study(model, ArrayStore())
-        document = run_document(results, sheets=options.sheets)
-        if options.sensitivities and results.case_results:
-            document = with_sensitivities(document, _sensitivities(results))
+        # The checks of a model also read its files, so other files must not continue a run.
+        files = [(str(file.path), file.sha256) for file in provenance_of(model).files]
+        is_short = len(model.cases) == 1 and not (study.variants or options.sensitivities)
+        with unfinished_folder(None if is_short else content_key(files)) as unfinished:
+            work = Work(run, unfinished)
+            results = solve_study(model, Keep(), work, ArrayStore())
+            document = run_document(results, sheets=options.sheets)
+            if options.sensitivities and results.case_results:
+                document = with_sensitivities(document, _sensitivities(results, work))
         if options.figures and not has_errors(results.alerts):
             explorer_files[EXPLORER] = partial(write_explorer, [results], brief=True)
 
@@ -145,13 +163,15 @@ def _run(study: Study, folder: Path, options: RunOptions) -> Document:
     )
 
 
-def _sensitivities(results: StudyResults) -> Sensitivities:
+def _sensitivities(results: StudyResults, work: Work) -> Sensitivities:
     """Rank the inputs in the load cases that have results; corrected ones are solved again."""
     model, settings = results.model, results.settings.linear
-    linear = (
-        analyse(model, [item.case], settings)[0] if item.correction else item for item in results
-    )
-    return ranked_inputs(model, results.cases, settings, governing_figures(linear))
+    linear = {item.case: item for item in results}
+    if corrected := [item.case for item in results if item.correction]:
+        (again,) = collect_results([Job(model, corrected, settings)], Keep(implausible=True), work)
+        linear |= {item.case: item for item in again}
+    figures = governing_figures(linear.values())
+    return ranked_inputs(model, results.cases, settings, figures, work=work)
 
 
 def _check_study_size(model: StudyModel, variants: int, figures: bool) -> None:

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 
 from fowtio.alerts import first_few
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.results.case_values import CaseValues
 from fowtio_model.loads.resultants import COMPONENTS, OFFSET
 from fowtio_model.mooring.channels import is_tension
 
@@ -28,7 +28,7 @@ def correction_sentence(corrected: Mapping[str, Collection[str]]) -> str:
     return f"Nonlinear records correct {', and '.join(parts)}." if parts else ""
 
 
-def with_corrections(note: str, results: Iterable[LoadCaseResult]) -> str:
+def with_corrections(note: str, results: Iterable[CaseValues]) -> str:
     """Return the note of a table of statistics, followed by its `correction_sentence`."""
-    corrected = {item.case.name: item.correction.channels for item in results if item.correction}
+    corrected = {item.name: item.correction.channels for item in results if item.correction}
     return f"{note} {correction_sentence(corrected)}".strip()

@@ -5,23 +5,26 @@ from __future__ import annotations
 import datetime
 import json
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from operator import attrgetter
+from typing import NamedTuple
 
 import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.model import Model
 from fowtio.formats.results import variable
 from fowtio.lazy import xr
+from fowtio.report.provenance import Provenance
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
-from fowtio.results.inputs import analysis_provenance, origin
+from fowtio.results.case_values import CaseValues
+from fowtio.results.inputs import origin
+from fowtio.results.point_result import PointResult
 from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
-from fowtio_model.dynamics.excitation import WIND_INPUTS
 from fowtio_model.hydro.coefficients import infinite_added_mass, tabulated
 from fowtio_model.loads.statistics import Statistics, stack
-from fowtio_model.mooring.system import force_offset_curve, line_profiles
+from fowtio_model.mooring.system import force_offset_curve
 from fowtio_model.system.matrices import SystemMatrices
 
 CONVENTIONS = (
@@ -51,11 +54,22 @@ _STATISTICS = {  # description and unit
 }
 
 
+class _Inputs(NamedTuple):
+    """The small arrays of `CaseSpectra`, which stay in memory for all load cases."""
+
+    omega: np.ndarray
+    heading: np.ndarray
+    wave_spectrum: np.ndarray
+    wind_spectrum: np.ndarray
+    turbulence_spectra: np.ndarray
+
+
 def study_dataset(
-    operating_points: OperatingPoints,
-    loads: Sequence[LoadCaseResult],
+    model: Model,
+    points: Sequence[PointResult],
+    loads: Sequence[CaseValues],
     alerts: Sequence[Alert],
-    *,
+    provenance: Provenance,
     outline: bool = False,
 ) -> xr.Dataset:
     """Return the results of load cases with their operating points, hull and moorings.
@@ -63,16 +77,15 @@ def study_dataset(
     To the dimensions of `case_dataset` it adds operating_point, dof, mode, line and those of the
     hydrodynamic coefficients. See that function for `outline`.
     """
-    operations = [point.operation for point in operating_points.points]
-    indices = [operations.index(item.point.operation) for item in loads]
+    operations = [point.operation for point in points]
+    indices = [operations.index(item.case.operation) for item in loads]
     variables = {
         "case_operating_point": variable("case", indices, "index along operating_point"),
-        **_points(operating_points),
-        **_hydro(operating_points),
-        **_moorings(operating_points),
+        **_points(points),
+        **_hydro(model),
+        **_moorings(model, points),
         **_line_tensions(loads),
     }
-    provenance = analysis_provenance(operating_points).completed()
     alerts = [alert.with_texts(provenance.without_folders) for alert in alerts]
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return (
@@ -80,20 +93,20 @@ def study_dataset(
         .assign(variables)
         .set_coords("dof_unit")
         .assign_attrs(
-            origin(operating_points.model),
+            origin(model),
             history=f"{now} {provenance.command_line()}",
             provenance=provenance.json(),
             notes="\n".join(f"{alert.severity}: {alert}" for alert in alerts),
             alerts=json.dumps(plain(alerts)),
-            gravity=operating_points.model.gravity,
-            water_density=operating_points.model.density,
-            water_depth=operating_points.model.depth,
-            reference_point=operating_points.model.reference_point,
+            gravity=model.gravity,
+            water_density=model.density,
+            water_depth=model.depth,
+            reference_point=model.reference_point,
         )
     )
 
 
-def case_dataset(loads: Sequence[LoadCaseResult], *, outline: bool = False) -> xr.Dataset:
+def case_dataset(loads: Sequence[CaseValues], *, outline: bool = False) -> xr.Dataset:
     """Return transfer functions, spectra and statistics over case, heading, frequency and channel.
 
     Where the frequency grids or headings differ, their coordinates have a row for each load
@@ -103,9 +116,15 @@ def case_dataset(loads: Sequence[LoadCaseResult], *, outline: bool = False) -> x
     if not loads:
         raise ValueError("no load case has a result; the alerts give the reasons")
     statistics = stack([item.statistics for item in loads])
-    coordinates = _coordinates(loads, statistics)
+    resultants = stack([item.resultants for item in loads])
+    inputs = [_Inputs(*attrgetter(*_Inputs._fields)(item.spectral)) for item in loads]
+    coordinates = _coordinates(loads, inputs, statistics) | {
+        "resultant": variable("resultant", np.array(resultants.names, str)),
+        "resultant_unit": variable("resultant", np.array(resultants.units, str)),
+    }
     responses = _response_outline(xr.Dataset(coords=coordinates).sizes)
-    variables = {**_load_cases(loads), **responses, **_statistics(statistics)}
+    variables = {**_load_cases(loads, inputs), **responses, **_statistics(statistics)}
+    variables |= _statistics(resultants, "resultant")
     attributes = {
         "source": f"fowtio {__version__}",
         "conventions": CONVENTIONS,
@@ -124,13 +143,15 @@ def case_dataset(loads: Sequence[LoadCaseResult], *, outline: bool = False) -> x
     return data
 
 
-def _coordinates(loads: Sequence[LoadCaseResult], channels: Statistics) -> dict[str, xr.Variable]:
+def _coordinates(
+    loads: Sequence[CaseValues], inputs: Sequence[_Inputs], channels: Statistics
+) -> dict[str, xr.Variable]:
     """Return the coordinates of `case_dataset`, with frequencies in Hz and headings in degrees."""
-    dims, omega = _axis("frequency", [item.omega for item in loads])
+    dims, omega = _axis("frequency", [item.omega for item in inputs])
     # Rounding lets a user select 30°, which does not survive the conversion to radians and back.
-    headings = [np.degrees(item.response.excitation.heading).round(9) for item in loads]
+    headings = [np.degrees(item.heading).round(9) for item in inputs]
     return {
-        "case": variable("case", [item.case.name for item in loads]),
+        "case": variable("case", [item.name for item in loads]),
         "frequency": variable(dims, omega / (2 * np.pi), "frequency", "Hz"),
         "heading": variable(*_axis("heading", headings), "direction of propagation", "deg"),
         "gradient": variable("gradient", ["vertical", "lateral"]),
@@ -148,11 +169,9 @@ def _axis(name: str, by_case: Sequence[np.ndarray]) -> tuple[str, np.ndarray]:
     return (name, rows[0]) if np.all(rows == rows[0]) else (f"case {name}", rows)
 
 
-def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
+def _load_cases(loads: Sequence[CaseValues], inputs: Sequence[_Inputs]) -> dict[str, xr.Variable]:
     """Return the variables with the conditions, input spectra and drag of each load case."""
     cases = [item.case for item in loads]
-    responses = [item.response for item in loads]
-    excitations = [r.excitation for r in responses]
 
     def sea_variable(name: str, text: str, unit: str = "") -> xr.Variable:
         values = [getattr(case.sea, name) for case in cases]
@@ -164,14 +183,13 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
         for sea in (case.sea for case in cases)
     ]
     turbulence = [str(case.turbulence or "none") for case in cases]
-    waves = _PER_HERTZ * _padded([e.wave_spectrum for e in excitations])
-    wind = _PER_HERTZ * _padded([e.wind_spectrum for e in excitations])
+    waves = _PER_HERTZ * _padded([e.wave_spectrum for e in inputs])
+    wind = _PER_HERTZ * _padded([e.wind_spectrum for e in inputs])
     # The turbulence spectra are those of the lateral wind, and then of the wind gradients.
-    lateral = _PER_HERTZ * _padded([e.turbulence_spectra[0] for e in excitations])
-    gradients = _PER_HERTZ * _padded(
-        [e.turbulence_spectra[1 : WIND_INPUTS - 1] for e in excitations]
-    )
-    drag = [r.drag_damping for r in responses]
+    lateral = _PER_HERTZ * _padded([e.turbulence_spectra[0] for e in inputs])
+    gradients = _PER_HERTZ * _padded([e.turbulence_spectra[1:] for e in inputs])
+    drag = [item.drag_damping for item in loads]
+    iterations = [item.drag_iterations for item in loads]
     return {
         "case_wind_speed": variable(
             "case", [case.wind_speed for case in cases], "mean wind", "m/s"
@@ -200,33 +218,32 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
             "(1/s)2/Hz",
         ),
         "drag_damping": variable("case motion motion_column", drag, "linearised drag", _MATRIX),
-        "drag_iterations": variable("case", [r.iterations for r in responses], "drag iterations"),
+        "drag_iterations": variable("case", iterations, "drag iterations"),
     }
 
 
-def response_rows(data: xr.Dataset, loads: Iterable[LoadCaseResult]) -> Iterator[xr.Dataset]:
+def response_rows(data: xr.Dataset, loads: Iterable[CaseValues]) -> Iterator[xr.Dataset]:
     """Yield the transfer functions and spectra of each load case, in the shape that `data` has.
 
     Channels, headings and frequencies that a load case lacks are NaN.
     """
     names = data["channel"].values.tolist()
     for item in loads:
-        channels = item.channels
-        from_waves, from_wind = item.spectra_by_cause
+        spectral = item.spectral
         arrays = {
-            "rao": channels.to_wave,
-            "rao_wind": channels.to_wind,
-            "rao_lateral": channels.to_lateral,
-            "rao_gradient": channels.to_gradients,
-            "psd": _PER_HERTZ * item.spectra,
-            "psd_waves": _PER_HERTZ * from_waves,
-            "psd_wind": _PER_HERTZ * from_wind,
+            "rao": spectral.to_wave,
+            "rao_wind": spectral.to_wind,
+            "rao_lateral": spectral.to_lateral,
+            "rao_gradient": spectral.to_gradients,
+            "psd": _PER_HERTZ * spectral.total,
+            "psd_waves": _PER_HERTZ * spectral.from_waves,
+            "psd_wind": _PER_HERTZ * spectral.from_wind,
         }
         row = {}
         for name, values in arrays.items():
             whole = data.variables[name]
             padded = np.full(whole.shape[1:], np.nan, whole.dtype)
-            values = _aligned(values, channels.names, names)
+            values = _aligned(values, item.statistics.names, names)
             padded[tuple(map(slice, values.shape))] = values
             row[name] = xr.Variable(whole.dims[1:], padded, fastpath=True)
         yield xr.Dataset(row)
@@ -263,25 +280,25 @@ def _response_outline(sizes: Mapping[Hashable, int]) -> dict[str, xr.Variable]:
     }
 
 
-def _statistics(statistics: Statistics) -> dict[str, xr.Variable]:
-    """Return a variable over load case and channel for each statistic and standard error."""
+def _statistics(statistics: Statistics, dim: str = "channel") -> dict[str, xr.Variable]:
+    """Return a variable over load case and channel, or resultant, for each statistic and error."""
+    prefix = "" if dim == "channel" else f"{dim}_"
     variables = {}
     for key, values in statistics.columns().items():
         name = key.removesuffix("_standard_error")
         text, unit = _STATISTICS[name]
         text = text if name == key else f"standard error of the {text}"
-        variables[key] = variable("case channel", values, text, unit)
+        variables[prefix + key] = variable(f"case {dim}", values, text, unit)
     return variables
 
 
-def _points(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+def _points(points: Sequence[PointResult]) -> dict[str, xr.Variable]:
     """Return the equilibrium, matrices and natural modes of each operating point as variables.
 
     Modes and degrees of freedom that a point lacks are NaN.
     """
-    points = operating_points.points
-    mode_names = _modes(operating_points)
-    dofs = _dofs(operating_points)
+    mode_names = list(dict.fromkeys(name for point in points for name in point.modes.names))
+    dofs = list(dict.fromkeys(dof for point in points for dof in point.matrix_dofs))
     matrix_dims, mode_dims = "operating_point dof dof_column", "operating_point mode"
 
     period, damping, shape = [], [], []
@@ -291,21 +308,21 @@ def _points(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
             period.append(_aligned(2 * np.pi / modes.frequency, modes.names, mode_names))
         damping.append(_aligned(modes.damping_ratio, modes.names, mode_names))
         # The shapes (dofs, modes) are extended to all DOFs first, and then to all modes.
-        by_dof = _aligned(modes.shape.T.astype(complex), point.system.dofs, dofs).T
+        by_dof = _aligned(modes.shape.T.astype(complex), point.dofs, dofs).T
         shape.append(_aligned(by_dof, modes.names, mode_names))
 
-    offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
-    rotor_speeds = [p.turbine.rotor_speed for p in points]
+    offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.dofs, dofs) for p in points]
+    rotor_speeds = [p.rotor_speed for p in points]
     matrices = {
         name: variable(
             matrix_dims,
-            [_on_dofs(getattr(p.matrices, name), p.matrices.dofs, dofs) for p in points],
+            [_on_dofs(p.matrices[name], p.matrix_dofs, dofs) for p in points],
             SystemMatrices.contents[name],
             _MATRIX,
         )
         for name in ("mass", "damping", "stiffness")
     }
-    wind_speeds = [p.wind_speed for p in points]
+    wind_speeds = [p.operation.wind_speed for p in points]
     return {
         "operating_point": variable("operating_point", wind_speeds, "mean wind", "m/s"),
         "dof": variable("dof", dofs),
@@ -323,9 +340,9 @@ def _points(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
     }
 
 
-def _hydro(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+def _hydro(model: Model) -> dict[str, xr.Variable]:
     """Return the hydrodynamic coefficients as variables, on their own frequencies and headings."""
-    hydro = tabulated(operating_points.model.hydro)
+    hydro = tabulated(model.hydro)
     frequency, heading = "hydro_frequency", "hydro_heading"  # names of dimensions
     matrix_dims = "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
@@ -355,15 +372,14 @@ def _hydro(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
     return out
 
 
-def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+def _moorings(model: Model, points: Sequence[PointResult]) -> dict[str, xr.Variable]:
     """Return the static moorings at each operating point, and their force-offset curve along x."""
-    system, states = operating_points.model.mooring, operating_points.mooring_states
+    system, states = model.mooring, [point.mooring for point in points if point.mooring]
     if system is None:
         return {}
     point_dim, line_dims = "operating_point", "operating_point line"
-    # Each operating point has the moorings at its own water level.
-    systems = [p.system.mooring for p in operating_points.points if p.system.mooring]
-    shapes, tensions = zip(*map(line_profiles, systems, states, strict=True), strict=True)
+    shapes = [point.lines.position for point in points if point.lines]
+    tensions = [point.lines.tension for point in points if point.lines]
     offset, force, offset_states = force_offset_curve(
         system, heading=0.0, mean_offsets=[s.offset for s in states]
     )
@@ -402,13 +418,13 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
         ("mooring_force", f"{point_dim} motion", "force of the moorings", "N, N m"),
         ("mooring_stiffness", f"{point_dim} motion motion_column", "mooring stiffness", _MATRIX),
     ):
-        attribute = name.removeprefix("mooring_")  # of `MooringState`
+        attribute = name.removeprefix("mooring_")  # of `StaticMooring`
         values = [getattr(state, attribute) for state in states]
         out[name] = variable(dims, values, text, unit)
     return out
 
 
-def _line_tensions(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
+def _line_tensions(loads: Sequence[CaseValues]) -> dict[str, xr.Variable]:
     """Return the dataset variable with the standard deviation of the tension along each line.
 
     The result is empty unless every load case was solved with dynamic mooring lines.
@@ -442,13 +458,3 @@ def _on_dofs(values: np.ndarray, old_dofs: Sequence[str], dofs: Sequence[str]) -
     for _ in range(values.ndim):
         values = _aligned(values, old_dofs, dofs).T
     return values
-
-
-def _dofs(operating_points: OperatingPoints) -> list[str]:
-    return list(
-        dict.fromkeys(dof for point in operating_points.points for dof in point.matrices.dofs)
-    )
-
-
-def _modes(operating_points: OperatingPoints) -> list[str]:
-    return list(dict.fromkeys(n for p in operating_points.points for n in p.modes.names))

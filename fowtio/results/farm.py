@@ -14,7 +14,7 @@ from fowtio.errors import ModelError, require_type
 from fowtio.lazy import pd
 from fowtio.progress import Progress, entry_point
 from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
-from fowtio.results.labelled import statistics_frame
+from fowtio.results.statistics_table import statistics_frame
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.settings import Settings
 
@@ -45,7 +45,7 @@ class FarmResults:
         return iter(self.case_results)
 
     def __getitem__(self, key: int | str) -> FarmCaseResult:
-        return self.case_results[position_of(key, [item.case for item in self.case_results])]
+        return self.case_results[position_of(key, [item.case.name for item in self.case_results])]
 
     def to_pandas(self) -> pd.DataFrame:
         """Return the statistics in SI units, by load case and by FLOATER.CHANNEL or tension."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import fields, replace
+from pathlib import Path
 from typing import Any
 
 from fowtio.analysis.load_case_points import OperatingPoints
@@ -59,6 +60,17 @@ def origin(model: Model) -> dict[str, str]:
         "deck": deck.path.name if deck else "none",
         "deck_title": deck.title if deck else "",
     }
+
+
+def study_path(model: Model) -> Path | None:
+    """Return the study file; None for a model that was written in Python."""
+    return model.source.study.path if model.source else None
+
+
+def turbine_data(model: Model) -> dict[str, str] | None:
+    """Return the model of the turbine and the use of the .lin files, as the JSON documents do."""
+    source = source_of(model)
+    return source.turbine_origin._asdict() if source and source.turbine_origin else None
 
 
 def turbine_statement(model: Model) -> str:

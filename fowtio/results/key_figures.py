@@ -7,11 +7,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import channel_label, dof_label
-from fowtio.results.tables import tower_moments
+from fowtio.results.case_values import CaseValues
 from fowtio_model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
-from fowtio_model.mooring.channels import upper_tensions
 
 _NO_STIFFNESS = 1e-6  # rad/s
 _POWER = "Power, mean"
@@ -26,10 +24,9 @@ class KeyFigure(NamedTuple):
     case: str
 
 
-def mode_figures(item: LoadCaseResult) -> dict[str, KeyFigure]:
+def mode_figures(item: CaseValues) -> dict[str, KeyFigure]:
     """Return the natural periods of the platform and the tower's frequency, by their labels."""
-    modes, case = item.point.modes, item.case.name
-    omega = dict(zip(modes.names, modes.frequency.tolist(), strict=True))
+    omega, case = item.natural_frequencies, item.name
     figures = {
         f"{dof_label(dof)}, period": KeyFigure(2 * np.pi / omega[dof], "s", case)
         for dof in ("surge", "heave", "pitch", "yaw")
@@ -40,7 +37,7 @@ def mode_figures(item: LoadCaseResult) -> dict[str, KeyFigure]:
     return figures
 
 
-def response_figures(item: LoadCaseResult) -> dict[str, KeyFigure]:
+def response_figures(item: CaseValues) -> dict[str, KeyFigure]:
     """Return the main expected maxima and DELs of a load case as magnitudes, by their labels."""
     statistics = item.all_statistics
     figures = {}
@@ -48,29 +45,29 @@ def response_figures(item: LoadCaseResult) -> dict[str, KeyFigure]:
         if channels := [name for name in channels if name in statistics.names]:
             selected = statistics.select(channels)
             value = float(np.abs(getattr(selected, statistic)).max())
-            figure = KeyFigure(value, selected.units[0], item.case.name)
+            figure = KeyFigure(value, selected.units[0], item.name)
             figures[f"{label}, {_STATISTICS[statistic]}"] = figure
     return figures
 
 
-def _responses(item: LoadCaseResult) -> Iterator[tuple[str, list[str], str]]:
+def _responses(item: CaseValues) -> Iterator[tuple[str, list[str], str]]:
     """Yield the label of each figure, the channels of which it is the largest, and a statistic."""
     for name in (OFFSET, HEEL, NACELLE_ACCELERATION):
         yield channel_label(name), [name], "largest"
     groups = {
-        "Tower-base moment": list(tower_moments(item.model)),
+        "Tower-base moment": list(item.tower_moments),
         "Flapwise blade moment": ["RootMyb1"],
-        "Line tension": list(upper_tensions(item.model.mooring, item.all_statistics.names)),
+        "Line tension": list(item.upper_tensions),
     }
     for label, channels in groups.items():
         yield label, channels, "largest"
         yield label, channels, "equivalent_range"
-    if item.point.controlled is not None:
+    if item.has_controller:
         yield "Rotor speed", ["RotSpeed"], "std"
         yield "Power", ["GenPwr"], "mean"
 
 
-def governing_figures(results: Iterable[LoadCaseResult]) -> dict[str, KeyFigure]:
+def governing_figures(results: Iterable[CaseValues]) -> dict[str, KeyFigure]:
     """Return the modes in the first load case, and the worst responses of all."""
     first, *others = results
     figures = mode_figures(first) | response_figures(first)

@@ -3,21 +3,19 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
-from html import escape
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.lazy import pd, xr
 from fowtio.report.chart import COLOURS, Chart
 from fowtio.report.plot import chart_figure
+from fowtio.results.case_values import CaseValues
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
-from fowtio.results.tables import has_wind, main_headings
-from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
+from fowtio.results.statistics_table import ShownAsTable
 from fowtio_model.reuse import cached_property
 
 if TYPE_CHECKING:
@@ -26,32 +24,7 @@ if TYPE_CHECKING:
     from fowtio.report.plot import GivenAxes
 
 _PER = {"waves": "m", "wind": "(m/s)"}  # the units of the inputs
-_DIGITS = "{:.4g}".format
 NO_TURBULENCE = "no load case has turbulence, so there is no transfer function to the wind"
-_MAX_ROWS = 16  # of a table as text; notebooks show all rows
-
-
-class ShownAsTable:
-    """A result that the console and notebooks show as a table below a heading."""
-
-    def _shown(self) -> tuple[str, pd.DataFrame]:
-        raise NotImplementedError
-
-    def __repr__(self) -> str:
-        heading, table = self._shown()
-        return f"{heading}\n{table.to_string(float_format=_DIGITS, max_rows=_MAX_ROWS)}"
-
-    def _repr_html_(self) -> str:
-        heading, table = self._shown()
-        return f"<p>{escape(heading)}</p>{table.to_html(float_format=_DIGITS)}"
-
-
-class StatisticsTable(ShownAsTable, Statistics):
-    """The statistics of one load case; `statistics["TwrBsMyt"].std` is one of them."""
-
-    def _shown(self) -> tuple[str, pd.DataFrame]:
-        main = ["unit", *(STATISTIC_KEYS[name] for name in ESTIMATES)]
-        return f"Statistics of {len(self.names)} channels", statistics_frame(self)[main]
 
 
 @dataclass(frozen=True, eq=False, repr=False)
@@ -83,8 +56,13 @@ class Labelled:
         """Return transfer functions, spectra and statistics, with the names of results.nc."""
         raise NotImplementedError
 
-    def _solved(self) -> xr.Dataset:
+    def dataset(self) -> xr.Dataset:
         """Return the part of `to_xarray` that needs no further analysis."""
+        return self.to_xarray()
+
+    @property
+    def data(self) -> xr.Dataset:
+        """The dataset of `to_xarray`."""
         return self.to_xarray()
 
     @cached_property
@@ -93,12 +71,12 @@ class Labelled:
 
         They are in the `unit` of each channel per metre of wave amplitude.
         """
-        return self._solved().rao.transpose(..., "channel", "heading", "frequency")
+        return self.dataset().rao.transpose(..., "channel", "heading", "frequency")
 
     @cached_property
     def psd(self) -> xr.DataArray:
         """One-sided PSDs over `channel` and `frequency` [Hz], in `unit` squared per Hz."""
-        return self._solved().psd.transpose(..., "channel", "frequency")
+        return self.dataset().psd.transpose(..., "channel", "frequency")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -164,7 +142,7 @@ class Plots:
         return _figure(spectrum_chart(self.spectra(), channels, over=over, log=log), ax)
 
 
-def plots_of(loads: Sequence[LoadCaseResult]) -> Plots:
+def plots_of(loads: Sequence[CaseValues]) -> Plots:
     """Return the figures of the results of load cases."""
     return Plots(
         waves=lambda: wave_transfers(loads),
@@ -177,15 +155,7 @@ def _figure(chart: Chart, ax: GivenAxes) -> Figure:
     return chart_figure(chart, ax)
 
 
-def statistics_frame(statistics: Statistics) -> pd.DataFrame:
-    """Return the statistics of one load case, with a row for each channel."""
-    channels = pd.Index(statistics.names, name="channel")
-    return pd.DataFrame({"unit": statistics.units, **statistics.columns()}, channels)
-
-
-def wave_transfers(
-    loads: Sequence[LoadCaseResult], among: Sequence[LoadCaseResult] = ()
-) -> list[Curves]:
+def wave_transfers(loads: Sequence[CaseValues], among: Sequence[CaseValues] = ()) -> list[Curves]:
     """Return the RAOs of load cases as curves for a chart, one set per main wave heading.
 
     The main headings of a load case are those with the most wave energy. The labels name the
@@ -193,37 +163,20 @@ def wave_transfers(
     report, which by default are the `loads`. Its further headings have other dashes.
     """
     among = among or loads
-    names = [item.case.name for item in loads]
-    degrees = [np.degrees(item.response.excitation.heading) for item in loads]
-    shown = [main_headings(item) for item in loads]
-    places = [among.index(item) for item in loads]
-    return [
-        _curves(loads[k], loads[k].channels.to_wave[index], style, label)
-        for k, index, style, label in heading_styles(names, degrees, shown, places, len(among))
-    ]
+    next_dash = len(COLOURS) * math.ceil(len(among) / len(COLOURS))
+    curves, headings = [], set()
+    for item in loads:
+        spectral = item.spectral
+        for rank, index in enumerate(spectral.main_headings):
+            degrees = np.degrees(spectral.heading[index])
+            headings.add(round(degrees, 3))
+            style = among.index(item) + rank * next_dash
+            rao = _curves(item, spectral.omega, spectral.to_wave[index], style)
+            curves.append(replace(rao, label=f"{item.name}, {degrees:g}°"))
+    return curves if len(headings) > 1 else [replace(rao, label=rao.case) for rao in curves]
 
 
-def heading_styles(
-    names: Sequence[str],
-    degrees: Sequence[np.ndarray],
-    shown: Sequence[Sequence[int]],
-    places: Sequence[int] = (),
-    count: int = 0,
-) -> Iterator[tuple[int, int, int, str]]:
-    """Yield the indices of load case and heading, the style and the label of each RAO curve.
-
-    Each load case has a name, its headings in `degrees`, and the indices of those that are `shown`.
-    Its colour is that of its place among `count` load cases, by default among these ones.
-    """
-    next_dash = len(COLOURS) * math.ceil((count or len(names)) / len(COLOURS))
-    headings = {round(degrees[k][index], 3) for k, indices in enumerate(shown) for index in indices}
-    for k, place in enumerate(places or range(len(names))):
-        for rank, index in enumerate(shown[k]):
-            label = f"{names[k]}, {degrees[k][index]:g}°" if len(headings) > 1 else ""
-            yield k, index, place + rank * next_dash, label
-
-
-def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
+def wind_transfers(loads: Sequence[CaseValues]) -> list[Curves]:
     """Return the transfer functions to the wind of the load cases that have turbulence.
 
     Raises
@@ -231,28 +184,27 @@ def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     ValueError
         No load case has turbulence.
     """
+    windy = ((k, item, item.spectral) for k, item in enumerate(loads) if item.has_wind)
+    if curves := [_curves(item, arrays.omega, arrays.to_wind, k) for k, item, arrays in windy]:
+        return curves
+    raise ValueError(NO_TURBULENCE)
 
-    windy = {k: item for k, item in enumerate(loads) if has_wind(item)}
-    if not windy:
-        raise ValueError(NO_TURBULENCE)
-    return [_curves(item, item.channels.to_wind, style=k) for k, item in windy.items()]
 
-
-def response_curves(loads: Sequence[LoadCaseResult]) -> list[Curves]:
+def response_curves(loads: Sequence[CaseValues]) -> list[Curves]:
     """Return the response spectra of load cases."""
-    return [_curves(item, item.spectra, style=k) for k, item in enumerate(loads)]
+    every = ((k, item, item.spectral) for k, item in enumerate(loads))
+    return [_curves(item, arrays.omega, arrays.total, k) for k, item, arrays in every]
 
 
-def _curves(item: LoadCaseResult, values: np.ndarray, style: int, label: str = "") -> Curves:
+def _curves(item: CaseValues, omega: np.ndarray, values: np.ndarray, style: int) -> Curves:
     """Return values (frequencies, channels) of a load case with their labels, for a chart."""
-    modes = item.point.modes
     return Curves(
-        label=label or item.case.name,
-        omega=item.omega,
-        names=tuple(item.channels.names),
-        units=tuple(item.channels.units),
+        label=item.name,
+        omega=omega,
+        names=item.statistics.names,
+        units=item.statistics.units,
         values=values.copy(),  # a view would keep the transfer functions to all inputs in memory
-        natural=dict(zip(modes.names, map(float, modes.frequency), strict=True)),
+        natural=item.natural_frequencies,
         style=style,
-        case=item.case.name,
+        case=item.name,
     )

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from fowtio.alerts import WARNING, WARNING_EFFECT, Alert
-from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.linear_range import largest_offset
-from fowtio.analysis.load_case_points import assemble_model
-from fowtio.analysis.results import LoadCaseResult, Results
-from fowtio.errors import FowtioError
+from fowtio.alerts import WARNING, WARNING_EFFECT, Alert, load_cases
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.parallel import run_here
 from fowtio.progress import log
 from fowtio.report.table import Table, table_of
-from fowtio.study.design_physics import with_mooring_physics
-from fowtio_model.loads.resultants import OFFSET
-from fowtio_model.mooring.channels import upper_tensions
+from fowtio.results.case_values import CaseValues
+from fowtio.results.runner import Job, Reduction, Work, solve_jobs
+from fowtio.study.design_physics import omitted_mooring_physics, with_mooring_physics
+from fowtio_model.loads.resultants import COMPONENTS, OFFSET
 
 OMITTED_PHYSICS = "omitted_physics"
 _HIGH_SEA = 5.0  # m of significant height at full scale; a lower sea rarely sizes the moorings
@@ -51,36 +51,69 @@ class OmittedPhysics:
         return " and ".join(self.physics)
 
 
-def governing_storms[Result: LoadCaseResult](results: Sequence[Result]) -> list[Result]:
+def severe_seas[Result: CaseValues](model: Model, results: Sequence[Result]) -> list[Result]:
+    """Return the results in natural seas that are high or steep enough to size the moorings."""
+    scale = model.froude_scale
+
+    def is_severe(item: Result) -> bool:
+        speeds = (sea.height / sea.peak_period for sea in item.case.seas if sea.peak_period)
+        is_steep = max(speeds, default=0.0) > _STEEP_SEA * scale**0.5
+        return is_steep or item.case.wave_height >= _HIGH_SEA * scale
+
+    return [item for item in results if is_severe(item) and _is_comparable(item)]
+
+
+def governing_storms[Result: CaseValues](model: Model, results: Sequence[Result]) -> list[Result]:
     """Return the severe seas that can have the largest tension or offset with all physics."""
-    storms = [item for item in results if _is_severe(item) and _is_comparable(item)]
+    storms = severe_seas(model, results)
     # Wind and current can govern the quasi-static tension, although the waves govern the true one.
     measures = (largest_tension, largest_offset, lambda item: item.case.wave_height)
-    governing = {max(storms, key=measure).case.name for measure in measures if storms}
-    return [item for item in storms if item.case.name in governing]
+    governing = {max(storms, key=measure).name for measure in measures if storms}
+    return [item for item in storms if item.name in governing]
 
 
-def measure_omitted_physics(item: LoadCaseResult) -> OmittedPhysics | None:
-    """Solve a load case again with line dynamics and wave drift; None if nothing can be added."""
-    if not _is_comparable(item):
+@dataclass(frozen=True, kw_only=True)
+class _ToMaxima(Reduction):
+    def of_point(self, model: Model, point: OperatingPoint) -> None:
         return None
-    model, study_lines = with_mooring_physics(item.model)
-    if not study_lines:
-        return None
-    try:
-        (fuller,) = solve_cases(assemble_model(model, [item.case], item.settings))
-    except FowtioError as error:
-        physics = " and ".join(study_lines)
-        log.warning(f"the effect of {physics} on {item.case.name!r} is unknown: {error}")
-        return None
-    return OmittedPhysics(
-        case=item.case.name,
-        physics=tuple(study_lines),
-        tension=largest_tension(item),
-        tension_with_physics=largest_tension(fuller),
-        offset=largest_offset(item),
-        offset_with_physics=largest_offset(fuller),
-    )
+
+    def of_case(self, solution: LoadCaseResult, locked: Sequence) -> tuple[float, float]:
+        item = CaseValues.of(solution)
+        return largest_tension(item), largest_offset(item)
+
+
+def measure_omitted_physics(
+    model: Model, results: Sequence[CaseValues], work: Work = Work(run_here)
+) -> list[OmittedPhysics | None]:
+    """Solve load cases again with line dynamics and wave drift; None if nothing can be added."""
+    comparable = [item for item in results if _is_comparable(item)]
+    fuller, physics = with_mooring_physics(model) if comparable else (model, ())
+    if not physics:
+        return [None] * len(results)
+    label = f"with {' and '.join(physics)}"
+    jobs = [Job(fuller, [item.case], item.settings, label) for item in comparable]
+
+    measured = {}
+    for item, solved in zip(
+        comparable, solve_jobs(jobs, _ToMaxima(implausible=True), work), strict=True
+    ):
+        (outcome,) = solved.outcomes
+        if outcome.failure:
+            log.warning(
+                f"the effect of {' and '.join(physics)} on {item.name!r} is unknown:"
+                f" {outcome.failure}"
+            )
+            continue
+        tension, offset = outcome.kept
+        measured[item] = OmittedPhysics(
+            case=item.name,
+            physics=physics,
+            tension=largest_tension(item),
+            tension_with_physics=tension,
+            offset=largest_offset(item),
+            offset_with_physics=offset,
+        )
+    return [measured.get(item) for item in results]
 
 
 def omitted_physics_table(storms: Sequence[OmittedPhysics]) -> Table | None:
@@ -101,8 +134,28 @@ def omitted_physics_table(storms: Sequence[OmittedPhysics]) -> Table | None:
     return table_of(OMITTED_PHYSICS, f"Expected maxima with {storms[0].label}", cells, note)
 
 
-def omitted_physics_alerts(results: Results, storms: Sequence[OmittedPhysics]) -> Iterator[Alert]:
-    """Mark the load cases and channels whose expected maxima are too low."""
+def unmeasured_alerts(model: Model, storms: Sequence[CaseValues], how: str) -> Iterator[Alert]:
+    """Warn of severe seas that were not solved again; the sentence `how` tells how to do so."""
+    if not (storms and (study_lines := omitted_mooring_physics(model))):
+        return
+    names = [item.name for item in storms]
+    yield Alert(
+        severity=WARNING,
+        code=OMITTED_PHYSICS,
+        kind="unmeasured",
+        message=f"In {load_cases(names)}, the expected maxima of tension and offset can be far too"
+        f" low, because the input omits {' and '.join(study_lines)}.",
+        remedy=f"{how} To include the physics, add {' and '.join(study_lines.values())} to the"
+        " study.",
+        states=tuple(names),
+        channels=(*storms[0].upper_tensions, OFFSET),
+    )
+
+
+def omitted_physics_alerts(
+    model: Model, storms: Sequence[OmittedPhysics], lines: Sequence[str]
+) -> Iterator[Alert]:
+    """Mark the load cases whose expected maxima are too low; `lines` names the tensions."""
     by_case = {storm.case: found for storm in storms if (found := _shortfalls(storm))}
     if not by_case:
         return
@@ -111,15 +164,15 @@ def omitted_physics_alerts(results: Results, storms: Sequence[OmittedPhysics]) -
         worst |= {name: max(share, worst.get(name, 0.0)) for name, share in shortfalls.items()}
     up_to = "up to " if len(by_case) > 1 else ""
     too_low = (f"maximum {name} is {up_to}{100 * x:.0f} % too low" for name, x in worst.items())
-    lines = upper_tensions(results.model.mooring, results[storms[0].case].largest)
     channels = {"tension": lines, "offset": [OFFSET]}
-    _, study_lines = with_mooring_physics(results.model)
+    inputs = omitted_mooring_physics(model)
+    study_lines = [inputs[name] for name in storms[0].physics]
     yield Alert(
         severity=WARNING,
         code=OMITTED_PHYSICS,
         message=f"In {' and '.join(map(repr, by_case))}, the expected {' and the '.join(too_low)},"
         f" because the input omits {storms[0].label}. The key figures give both values.",
-        remedy=f"Add {' and '.join(study_lines.values())} to the study, or use fowtio loads,"
+        remedy=f"Add {' and '.join(study_lines)} to the study, or use fowtio loads,"
         " which does so by itself.",
         states=tuple(by_case),
         effect=max(worst.values()),
@@ -140,21 +193,19 @@ def _shortfalls(storm: OmittedPhysics) -> dict[str, float]:
     }
 
 
-def _is_comparable(item: LoadCaseResult) -> bool:
+def _is_comparable(item: CaseValues) -> bool:
     """Return whether a load case has mooring lines and a natural, irregular sea."""
     is_white_noise = item.case.sea.band is not None  # it only identifies a model
-    return bool(largest_tension(item)) and not (is_white_noise or item.response.excitation.regular)
+    return bool(largest_tension(item)) and not (is_white_noise or item.is_regular)
 
 
-def _is_severe(item: LoadCaseResult) -> bool:
-    """Return whether a sea is high or steep enough to size the moorings."""
-    scale = item.model.froude_scale
-    speeds = (sea.height / sea.peak_period for sea in item.case.seas if sea.peak_period)
-    is_steep = max(speeds, default=0.0) > _STEEP_SEA * scale**0.5
-    return is_steep or item.case.wave_height >= _HIGH_SEA * scale
-
-
-def largest_tension(item: LoadCaseResult) -> float:
+def largest_tension(item: CaseValues) -> float:
     """Return the expected maximum [N] of all lines; 0 without any."""
-    names = upper_tensions(item.model.mooring, item.largest)
-    return float(max((item.largest[name] for name in names), default=0.0))
+    largest = item.largest
+    return max((largest[name] for name in item.upper_tensions), default=0.0)
+
+
+def largest_offset(item: CaseValues) -> float:
+    """Return the expected maximum [m] of the horizontal offset."""
+    largest = item.largest
+    return max(largest.get(name, 0.0) for name in (OFFSET, *COMPONENTS[OFFSET]))

@@ -1,113 +1,90 @@
-"""Results that are read back from the file results.nc."""
+"""The file results.nc, from which results come back as they were.
+
+Its variables are for users. Two further ones hold the packed `StudyResults` without their large
+arrays. Files of fowtio 1.1.0 and earlier lack these, so their results are made from the variables.
+"""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
 from inspect import signature
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import Alert, has_errors, with_count
+from fowtio.alerts import Alert
+from fowtio.analysis.load_case import LoadCase, Operation, Shutdown
+from fowtio.analysis.results import Correction, Nonlinearity
+from fowtio.atomic import safe_name
 from fowtio.errors import FormatError, require_type
-from fowtio.formats.results import read_results
-from fowtio.lazy import pd, xr
-from fowtio.results.charts import Curves
-from fowtio.results.labelled import NO_TURBULENCE, Labelled, Plots, heading_styles
+from fowtio.formats.results import RECORD, read_results, variable, write_netcdf
+from fowtio.lazy import xr
+from fowtio.packing import DAMAGED, by_name, pack, unpack
+from fowtio.progress import log
+from fowtio.report.document import Rows
+from fowtio.report.serialise import plain
+from fowtio.report.table import Column, Table
+from fowtio.results.case_result import CaseResult
+from fowtio.results.case_values import CaseSpectra
+from fowtio.results.dataset import response_rows
+from fowtio.results.description import Description
 from fowtio.results.omitted_physics import OmittedPhysics
-from fowtio.results.tables import strongest_headings
-from fowtio_model.catalogue import channel_index
-from fowtio_model.loads.statistics import ChannelStatistics
-from fowtio_model.names import suggestion
+from fowtio.results.point_result import LineShapes, ModeValues, PointResult, StaticMooring
+from fowtio.results.study_results import StudyResults
+from fowtio.study.study_file import Commission
+from fowtio_model.dynamics.settings import Settings
+from fowtio_model.environment.current import Current, WavesOnCurrent
+from fowtio_model.environment.sea import SeaState
+from fowtio_model.loads.line_tension import CableLoads
+from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
+from fowtio_model.turbine.aero.aerodynamics import Parked
+
+STORED_CLASSES = by_name(
+    *(StudyResults, CaseResult, PointResult, Description, Alert, OmittedPhysics),
+    *(LoadCase, Operation, SeaState, WavesOnCurrent, Current, Parked, Shutdown, Settings),
+    *(Statistics, Correction, Nonlinearity, CableLoads, StaticMooring, LineShapes, ModeValues),
+    *(Table, Column, Rows, Commission),
+)
+"""Their names and those of their fields are a part of the format."""
 
 
-@dataclass(frozen=True, eq=False, repr=False)
-class SavedResults(Labelled):
-    """The results of a study, or of one of its load cases, as `load_results` reads them.
-
-    `results["storm"]` or `results[0]` is the result of one load case. The model is not saved, so
-    time series and reports need a new analysis.
-
-    Attributes
-    ----------
-    data : xarray.Dataset
-        Everything in the file; see `StudyResults.to_xarray`.
-    rao, psd : xarray.DataArray
-        As in `StudyResults`.
-    alerts : tuple of Alert
-        Those of the analysis, errors first.
-    """
-
-    data: xr.Dataset
-    alerts: tuple[Alert, ...] = ()
-
-    def __repr__(self) -> str:
-        count = with_count(len(self), "load case")
-        errors = ", with errors" if has_errors(self.alerts) else ""
-        return f"<Saved results of {count} ({', '.join(self.case_names)}){errors}>"
-
-    @property
-    def case_names(self) -> list[str]:
-        """The names of the load cases."""
-        return np.atleast_1d(self.data["case"]).tolist()
-
-    def __len__(self) -> int:
-        return len(self.case_names)
-
-    def __iter__(self) -> Iterator[SavedResults]:
-        return (self[k] for k in range(len(self)))
-
-    def __getitem__(self, key: int | str) -> SavedResults:
-        names = self.case_names
-        if isinstance(key, str) and key not in names:
-            raise KeyError(f"there is no load case {key!r}; {suggestion(key, names)}")
-        if not isinstance(key, str) and not -len(names) <= key < len(names):
-            raise IndexError(f"there is no load case {key}; the results have {len(names)}")
-        index = names.index(key) if isinstance(key, str) else range(len(names))[key]
-        if "case" not in self.data.dims:
-            return self
-        alerts = (a for a in self.alerts if not a.states or names[index] in a.states)
-        return SavedResults(_without_padding(self.data.isel(case=index)), tuple(alerts))
-
-    @property
-    def statistics(self) -> Mapping[str, ChannelStatistics]:
-        """The statistics by channel, as in `statistics["TwrBsMyt"].std`."""
-        return _StatisticsByChannel(self.data)
-
-    @property
-    def omitted_physics(self) -> tuple[OmittedPhysics, ...]:
-        """As in `StudyResults`, for the load cases of this result; empty in a file of 1.0.0."""
-        storms = _from_json(OmittedPhysics, self.data.attrs.get("omitted_physics", "[]"))
-        return tuple(storm for storm in storms if storm.case in self.case_names)
-
-    def to_xarray(self) -> xr.Dataset:
-        """Return everything in the file, in SI units."""
-        return self.data
-
-    def to_pandas(self) -> pd.DataFrame:
-        """Return the statistics in SI units; see `StudyResults.to_pandas`."""
-        if "case" in self.data.dims:
-            return pd.concat(
-                [case.to_pandas() for case in self], keys=self.case_names, names=["case"]
-            )
-        columns = {name: self.data[name].values for name in ("unit", *_statistic_names(self.data))}
-        return pd.DataFrame(columns, pd.Index(self.data["channel"].values.tolist(), name="channel"))
-
-    @property
-    def plot(self) -> Plots:
-        """Figures of the results: `plot.rao()` and `plot.psd()`."""
-        cases = [case.data for case in self]
-        return Plots(
-            waves=lambda: _wave_transfers(cases),
-            wind=lambda: _wind_transfers(cases),
-            spectra=lambda: [_curves(c, c["psd"] / (2 * np.pi), k) for k, c in enumerate(cases)],
-        )
+def variant_file(name: str) -> str:
+    """Return the file of a variant's results, relative to the folder of the study's."""
+    return f"variants/{safe_name(name)}/results.nc"
 
 
-def load_results(path: str | Path) -> SavedResults:
+def write_study_netcdf(results: StudyResults, path: Path, **attributes: str) -> None:
+    """Write results with further `attributes`, and with one load case in memory at a time."""
+    record = pack(_as_stored(results), results.provenance.completed().without_folders)
+    text = "for load_results of fowtio"
+    data = results.dataset(outline=True).assign(
+        {name: variable(f"{name}_byte", record[key], text) for key, name in RECORD.items()}
+    )
+    data = data.assign_attrs(omitted_physics=json.dumps(plain(results.omitted_physics)))
+    rows = () if results.read_data else response_rows(data, results.case_results)
+    write_netcdf(path, data.assign_attrs(attributes), rows)
+
+
+def _as_stored(results: StudyResults) -> StudyResults:
+    """Return results that know all their values, and name no file."""
+    description = results.description
+    if description.commission:
+        description = replace(description, commission=replace(description.commission, logo=None))
+    names = "cases", "settings", "point_results", "omitted_physics"
+    known = {name: getattr(results, name) for name in names}
+    return replace(
+        results,
+        case_results=tuple(item.detached() for item in results),
+        variants={name: _as_stored(variant) for name, variant in results.variants.items()},
+        known=known | {"description": description},
+    )
+
+
+def load_results(path: str | Path) -> StudyResults:
     """Read back the results that `write_results` or `fowtio run` has written.
 
     Parameters
@@ -117,8 +94,9 @@ def load_results(path: str | Path) -> SavedResults:
 
     Returns
     -------
-    SavedResults
-        RAOs, spectra, statistics and alerts by load case, with their plots.
+    StudyResults
+        As they were written, with their variants, but without the model. Files of fowtio 1.1.0 and
+        earlier have RAOs, spectra, the statistics of the channels and the alerts.
 
     Raises
     ------
@@ -136,23 +114,68 @@ def load_results(path: str | Path) -> SavedResults:
     file = Path(path) / "results.nc" if Path(path).is_dir() else Path(path)
     if not file.is_file():
         raise FormatError(file, hint="It does not exist. Name a folder that fowtio run wrote.")
-    data = read_results(file)
-    return SavedResults(data, _from_json(Alert, data.attrs["alerts"]))
+    data = read_results(file, with_record=True)
+    results = _of_record(data, file) or _of_variables(data)
+    variants = {
+        name: _reading(variant, _VariantData(file.absolute().parent / variant_file(name), variant))
+        for name, variant in results.variants.items()
+    }
+    data = data.drop_vars(RECORD.values(), errors="ignore")
+    return replace(_reading(results, partial(xr.Dataset.copy, data)), variants=variants)
 
 
-def _from_json[T](kind: Callable[..., T], text: str) -> tuple[T, ...]:
-    """Return the dataclasses of a JSON list, ignoring the keys that a later release has added."""
-    known = signature(kind).parameters
+def _of_record(data: xr.Dataset, file: Path) -> StudyResults | None:
+    """Return the packed results; None if the file has none that belong to its variables."""
+    if not set(RECORD.values()) <= set(data.variables):
+        return None
+    try:
+        results = unpack({key: data[name].values for key, name in RECORD.items()}, STORED_CLASSES)
+        if _belongs_to(results, data):
+            return results
+    except DAMAGED:
+        pass
+    log.warning(f"{file} was changed, or is from a later release; only its variables are read")
+    return None
 
-    def fields(stored: dict[str, Any]) -> dict[str, Any]:
-        values = {key: value for key, value in stored.items() if key in known}
-        return {key: tuple(x) if isinstance(x, list) else x for key, x in values.items()}
 
-    return tuple(kind(**fields(stored)) for stored in json.loads(text))
+def _belongs_to(results: StudyResults, data: xr.Dataset) -> bool:
+    """Return whether a dataset has the load cases and the standard deviations of results."""
+    std = results.statistics.select(data["channel"].values.tolist()).std
+    return np.array_equal(std, data["std"].values, equal_nan=True)
 
 
-def _without_padding(case: xr.Dataset) -> xr.Dataset:
+class _VariantData:
+    """Reads the file of a variant when its large arrays are first needed."""
+
+    def __init__(self, file: Path, results: StudyResults) -> None:
+        self.file, self.results = file, results
+        self.data: xr.Dataset | None = None
+
+    def __call__(self) -> xr.Dataset:
+        if self.data is None:
+            data = read_results(self.file)
+            if not _belongs_to(self.results, data):
+                raise FormatError(self.file, hint="It is from another run; load the results again.")
+            self.data = data
+        return self.data
+
+
+def _reading(results: StudyResults, read: Callable[[], xr.Dataset]) -> StudyResults:
+    """Return results that take their large arrays from the dataset which `read` returns."""
+    items = (
+        replace(
+            item,
+            read_data=partial(_case_data, read, k),
+            read_spectra=partial(_spectra, read, k, list(item.statistics)),
+        )
+        for k, item in enumerate(results)
+    )
+    return replace(results, case_results=tuple(items), read_data=read).with_alerts(results.alerts)
+
+
+def _case_data(read: Callable[[], xr.Dataset], index: int) -> xr.Dataset:
     """Return one load case without the frequencies, headings and channels that only others have."""
+    case = read().isel(case=index)
     case = case.isel(
         frequency=np.isfinite(case["frequency"].values),
         heading=np.isfinite(case["heading"].values),
@@ -164,57 +187,77 @@ def _without_padding(case: xr.Dataset) -> xr.Dataset:
     return case
 
 
-def _statistic_names(data: xr.Dataset) -> list[str]:
-    of_channels = (name for name, item in data.items() if {*item.dims} - {"case"} == {"channel"})
-    return list(map(str, of_channels))
+def _spectra(read: Callable[[], xr.Dataset], index: int, channels: list[str]) -> CaseSpectra:
+    """Return the large arrays of a load case, in the order of its own `channels`."""
+    case = _case_data(read, index).sel(channel=channels)
 
+    def per_radian(name: str) -> np.ndarray:
+        return case[name].values / (2 * np.pi)
 
-@dataclass(frozen=True, eq=False, repr=False)
-class _StatisticsByChannel(Mapping[str, ChannelStatistics]):
-    data: xr.Dataset
-
-    def __repr__(self) -> str:
-        return f"<Statistics of {', '.join(self)}>"
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self.data["channel"].values.tolist())
-
-    def __len__(self) -> int:
-        return self.data.sizes["channel"]
-
-    def __getitem__(self, name: str) -> ChannelStatistics:
-        channel = self.data.isel(channel=channel_index(name, list(self)))
-        values = {key: channel[key].values for key in _statistic_names(self.data)}
-        return ChannelStatistics.of(channel["unit"].item(), values)
-
-
-def _wave_transfers(cases: Sequence[xr.Dataset]) -> list[Curves]:
-    headings = [case["heading"].values for case in cases]
-    spectra = (case["wave_psd"].transpose("heading", "frequency").values for case in cases)
-    shown = [strongest_headings(spectrum) for spectrum in spectra]
-    names = [case["case"].item() for case in cases]
-    return [
-        _curves(cases[k], cases[k]["rao"].isel(heading=index), style, label)
-        for k, index, style, label in heading_styles(names, headings, shown)
-    ]
-
-
-def _wind_transfers(cases: Sequence[xr.Dataset]) -> list[Curves]:
-    curves = [_curves(c, c["rao_wind"], k) for k, c in enumerate(cases) if c["wind_psd"].any()]
-    if not curves:
-        raise ValueError(NO_TURBULENCE)
-    return curves
-
-
-def _curves(case: xr.Dataset, values: xr.DataArray, style: int, label: str = "") -> Curves:
-    periods = case["period"].isel(operating_point=int(case["case_operating_point"]))
-    natural = (2 * np.pi / periods).dropna("mode").to_series()
-    return Curves(
-        label=label or case["case"].item(),
+    return CaseSpectra(
         omega=2 * np.pi * case["frequency"].values,
+        heading=np.radians(case["heading"].values),
+        wave_spectrum=per_radian("wave_psd"),
+        wind_spectrum=per_radian("wind_psd"),
+        turbulence_spectra=np.vstack([per_radian("lateral_psd"), per_radian("gradient_psd")]),
+        to_wave=case["rao"].values,
+        to_wind=case["rao_wind"].values,
+        to_lateral=case["rao_lateral"].values,
+        to_gradients=case["rao_gradient"].values,
+        from_waves=per_radian("psd_waves"),
+        from_wind=per_radian("psd_wind"),
+    )
+
+
+def _of_variables(data: xr.Dataset) -> StudyResults:
+    """Return the results that the variables and attributes of a file hold."""
+    storms = _from_json(OmittedPhysics, data.attrs.get("omitted_physics", "[]"))
+    items = []
+    for index, name in enumerate(data["case"].values.tolist()):
+        case = _case_data(lambda: data, index)
+        periods = case["period"].isel(operating_point=int(case["case_operating_point"]))
+        known = {
+            "natural_frequencies": (2 * np.pi / periods).dropna("mode").to_series().to_dict(),
+            "has_wind": bool(case["wind_psd"].any()),
+            "omitted_physics": next((storm for storm in storms if storm.case == name), None),
+        }
+        items.append(CaseResult(name=name, all_statistics=_statistics(case), known=known))
+    alerts = _from_json(Alert, data.attrs["alerts"])
+    return StudyResults(case_results=tuple(items), alerts=alerts, known={"omitted_physics": storms})
+
+
+def _statistics(case: xr.Dataset) -> Statistics:
+    """Return the statistics of a load case from its variables; what these lack is NaN."""
+    unknown = np.full(case.sizes["channel"], np.nan)
+    column = {name: case[key].values for name, key in STATISTIC_KEYS.items()}
+    errors = (f"{STATISTIC_KEYS[name]}_standard_error" for name in ESTIMATES)
+    variance = column["std"] ** 2
+    second_moment = np.nan_to_num(variance / column["zero_crossing_period"] ** 2)
+    return Statistics(
         names=tuple(case["channel"].values.tolist()),
         units=tuple(case["unit"].values.tolist()),
-        values=values.transpose("frequency", "channel").values,
-        natural=natural.to_dict(),
-        style=style,
+        duration=float(case.attrs["statistics_duration"]),
+        mean=column["mean"],
+        moments=np.column_stack([variance, unknown, second_moment, unknown]),
+        equivalent_range=column["equivalent_range"],
+        extreme=column["maximum"] - column["mean"],
+        extreme_below=column["mean"] - column["minimum"],
+        nonlinearity=unknown,
+        skewness=column["skewness"],
+        kurtosis=column["kurtosis"],
+        standard_error=np.column_stack([case[key].values for key in errors]),
+        range_factor=unknown,
+        periodic_moments=np.column_stack([unknown] * 4),
+        periodic_extremes=np.column_stack([unknown] * 2),
     )
+
+
+def _from_json[T](kind: Callable[..., T], text: str) -> tuple[T, ...]:
+    """Return the dataclasses of a JSON list, ignoring the keys that a later release has added."""
+    known = signature(kind).parameters
+
+    def fields(stored: dict[str, Any]) -> dict[str, Any]:
+        values = {key: value for key, value in stored.items() if key in known}
+        return {key: tuple(x) if isinstance(x, list) else x for key, x in values.items()}
+
+    return tuple(kind(**fields(stored)) for stored in json.loads(text))

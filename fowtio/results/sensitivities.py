@@ -7,14 +7,19 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.parameters import parameters_of
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FowtioError, ModelError
 from fowtio.lazy import pd
-from fowtio.progress import log, prefixed
+from fowtio.packing import by_name
+from fowtio.parallel import run_here
+from fowtio.progress import log
+from fowtio.results.case_values import CaseValues
 from fowtio.results.key_figures import KeyFigure, mode_figures, response_figures
+from fowtio.results.runner import Job, Outcome, Reduction, Work, solve_jobs
 from fowtio_model.dynamics.settings import Settings
 
 STEPS = (1.0, 0.1, 0.01)  # % of an input
@@ -62,6 +67,7 @@ def ranked_inputs(
     settings: Settings,
     figures: Mapping[str, KeyFigure],
     inputs: Sequence[str] | None = None,
+    work: Work = Work(run_here),
 ) -> Sensitivities:
     """Return the slopes of the `governing_figures` that the load cases have with the settings."""
     if inputs is None:
@@ -78,36 +84,45 @@ def ranked_inputs(
     }
     needed = [case for case in cases if any(f.case == case.name for f in figures.values())]
 
-    slopes, steps = {}, {}
-    for number, name in enumerate(inputs, start=1):
-        with prefixed(f"{name}, input {number} of {len(inputs)}"):
-            for step in STEPS:
-                changes = _changes(model, name, step, needed, settings, figures)
-                slopes[name], steps[name] = changes / step, step
-                if np.abs(changes).max(initial=0.0) <= LARGEST_CHANGE:
-                    break
+    slopes, steps, pending = {}, {}, list(inputs)
+    for step in STEPS:
+        jobs = {}
+        for name in pending:
+            slopes[name], steps[name] = np.full(len(figures), np.nan), step
+            try:
+                jobs[name] = Job(model.scaled(name, 1 + step / 100), needed, settings, name)
+            except FowtioError as error:
+                _unknown(name, step, str(error))
+        solved = solve_jobs(list(jobs.values()), _ToFigures(implausible=True), work)
+        for name, outcomes in zip(jobs, (item.outcomes for item in solved), strict=True):
+            slopes[name] = _changes(outcomes, figures) / step
+            _unknown(name, step, next((o.failure for o in outcomes if o.failure), ""))
+        largest = {name: step * np.abs(slopes[name]).max(initial=0.0) for name in pending}
+        pending = [name for name in pending if not largest[name] <= LARGEST_CHANGE]  # or NaN
     ranking = sorted(slopes, key=lambda name: -np.nanmax(np.abs(slopes[name]), initial=0.0))
     return Sensitivities(figures, {name: slopes[name] for name in ranking}, steps)
 
 
-def _changes(
-    model: Model,
-    name: str,
-    step: float,
-    cases: Sequence[LoadCase],
-    settings: Settings,
-    figures: Mapping[str, KeyFigure],
-) -> np.ndarray:
-    """Return the changes (figures,) [%] if an input rises by a step [%]; NaN without a result."""
-    try:
-        results = analyse(model.scaled(name, 1 + step / 100), cases, settings)
-        by_case = {r.case.name: mode_figures(r) | response_figures(r) for r in results}
-    except (FowtioError, ValueError) as error:  # the modes of an unstable floater raise the latter
-        if step == STEPS[-1]:
-            log.warning(f"the effect of {name} is unknown: {error}")
-        return np.full(len(figures), np.nan)
-    ratios = (
-        by_case[old.case][label].value / old.value if label in by_case[old.case] else np.nan
-        for label, old in figures.items()
-    )
+def _unknown(name: str, step: float, failure: str) -> None:
+    """Log a `failure`, if there is one and no shorter step will be tried."""
+    if failure and step == STEPS[-1]:
+        log.warning(f"the effect of {name} is unknown: {failure}")
+
+
+@dataclass(frozen=True, kw_only=True)
+class _ToFigures(Reduction):
+    classes = by_name(KeyFigure)
+
+    def of_point(self, model: Model, point: OperatingPoint) -> None:
+        return None
+
+    def of_case(self, solution: LoadCaseResult, locked: Sequence) -> dict[str, KeyFigure]:
+        item = CaseValues.of(solution)
+        return mode_figures(item) | response_figures(item)
+
+
+def _changes(outcomes: Sequence[Outcome], figures: Mapping[str, KeyFigure]) -> np.ndarray:
+    """Return the changes (figures,) [%] in the load cases of a changed model; NaN without any."""
+    new = {(label, f.case): f.value for o in outcomes for label, f in (o.kept or {}).items()}
+    ratios = (new.get((label, old.case), np.nan) / old.value for label, old in figures.items())
     return 100 * (np.fromiter(ratios, float) - 1)

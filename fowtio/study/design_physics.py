@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 
@@ -22,6 +23,7 @@ from fowtio.study.hull_file import read_study_hull
 from fowtio.study.turbine.blade_data import with_tower_drag
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.hydro.coefficients import HydroCoefficients
+from fowtio_model.hydro.member_qtf import DriftMembers
 from fowtio_model.hydro.morison import InertiaElements, with_diffraction
 from fowtio_model.hydro.strip.inertia import drift_members
 
@@ -62,17 +64,28 @@ def with_design_physics(model: Model) -> tuple[Model, tuple[Alert, ...]]:
     return replace(model, source=replace(source, original=original)), (note,)
 
 
-def with_mooring_physics(model: Model) -> tuple[Model, dict[str, str]]:
-    """Return a model with line dynamics and wave drift, and the study's input for each addition."""
+def omitted_mooring_physics(model: Model) -> dict[str, str]:
+    """Return the study's input for each addition of `with_mooring_physics`; no file is read."""
     source, inputs = source_of(model), {}
-    if source and (added := _line_dynamics(model, source)):
-        model, _ = added
+    if source and _omits_line_dynamics(model, source):
         inputs["line dynamics"] = "'dynamic LineDynamics'"
-    if source and (added := _wave_drift(model, source)):
-        model, text = added
-        by_file = f"a DriftFile with {text}"
-        inputs["wave drift"] = "'members WaveDrift'" if model.drift_members else by_file
-    return model, inputs
+    if source and (origin := _drift_origin(model, source)):
+        inputs["wave drift"] = (
+            f"a DriftFile with the wave drift of {origin.name}"
+            if isinstance(origin, Path)
+            else "'members WaveDrift'"
+        )
+    return inputs
+
+
+def with_mooring_physics(model: Model) -> tuple[Model, tuple[str, ...]]:
+    """Return a model with line dynamics and wave drift, and the names of what it has gained."""
+    source, gained = source_of(model), []
+    for name, add in (("line dynamics", _line_dynamics), ("wave drift", _wave_drift)):
+        if source and (added := add(model, source)):
+            model, _ = added
+            gained.append(name)
+    return model, tuple(gained)
 
 
 def has_slow_drift(model: Model) -> bool:
@@ -98,33 +111,43 @@ def locked(model: Model, dofs: tuple[str, ...]) -> tuple[str, ...]:
     return () if model.dofs == ALL_DOFS else tuple(dof for dof in dofs if dof not in model.dofs)
 
 
+def _omits_line_dynamics(model: Model, source: Source) -> bool:
+    is_quasi_static = model.mooring is not None and not model.mooring.dynamics
+    return is_quasi_static and source.study.options.line_dynamics == "deck"
+
+
 def _line_dynamics(model: Model, source: Source) -> _Added:
-    if not model.mooring or model.mooring.dynamics or source.study.options.line_dynamics != "deck":
+    if not (model.mooring and _omits_line_dynamics(model, source)):
         return None
     mooring, _ = with_line_dynamics(model.mooring, "dynamic")
     text = "line dynamics, with the drag of DNV-OS-E301 for volume-equivalent diameters"
     return replace(model, mooring=mooring), text
 
 
-def _wave_drift(model: Model, source: Source) -> _Added:
-    """Estimate the forces from the members, which cover all headings, or else read a file."""
-    study = source.study
-    if has_slow_drift(model) or study.options.wave_drift in ("none", "mean"):
+def _drift_origin(model: Model, source: Source) -> DriftMembers | Path | None:
+    """Return the members, which cover all headings, or else a file that gives the omitted drift."""
+    if has_slow_drift(model) or source.study.options.wave_drift in ("none", "mean"):
         return None
     if members := drift_members(source.members, model.hydro):
-        return replace(model, drift_members=members), "wave drift, estimated from the members"
-
+        return members
     coefficients = {file for file in source.log.parsed if file.suffix == ".1"}
     beside = (find_file(f.parent, f.stem + end) for f in coefficients for end in _DRIFT_SUFFIXES)
-    path = next(filter(None, beside), None)
-    if path is None or len(coefficients) > 1:
+    return next(filter(None, beside), None) if len(coefficients) == 1 else None
+
+
+def _wave_drift(model: Model, source: Source) -> _Added:
+    study, origin = source.study, _drift_origin(model, source)
+    if origin is None:
         return None
+    if not isinstance(origin, Path):
+        return replace(model, drift_members=origin), "wave drift, estimated from the members"
+
     options = study.hydro_options if study.hydro else None
     try:
-        drift, _ = file_forces(path, model.hydro, "full", options, source.modules, study.hydro)
+        drift, _ = file_forces(origin, model.hydro, "full", options, source.modules, study.hydro)
     except FowtioError:  # the deck does not name this file, so it must not stop the analysis
         return None
-    return replace(model, drift=drift), f"the wave drift of {path.name}"
+    return replace(model, drift=drift), f"the wave drift of {origin.name}"
 
 
 def _elastic_hull(model: Model, source: Source) -> _Added:

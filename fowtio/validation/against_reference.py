@@ -14,7 +14,7 @@ import scipy
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
+from fowtio.analysis.load_case_points import Analysis, OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FormatError, ModelError
@@ -126,7 +126,7 @@ MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
 def validate_reference(
-    model: Model | OperatingPoints,
+    model: Model | OperatingPoints | Analysis,
     reference: Reference,
     *,
     quadratic_drag: bool | None = None,

@@ -31,8 +31,8 @@ from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.checks import operating_point_alerts
 from fowtio.results.inputs import analysis_provenance, turbine_statement
+from fowtio.results.model_tables import assumptions, conditions_label
 from fowtio.results.report.check_and_modes import model_contents
-from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.building.source import source_of
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.study.study_file import Study
@@ -281,7 +281,9 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
     )
     model: list[Block] = [
         replace(model_contents(study.operating_points), title="Contents of the model"),
-        Bullets("Assumptions", assumptions(study.operating_points)),
+        Bullets(
+            "Assumptions", assumptions(study.operating_points.model, study.operating_points.cases)
+        ),
         Bullets("Notes on the input", notes_of(operating_point_alerts(study.operating_points))),
     ]
     conditions: list[Block] = [

@@ -8,7 +8,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, overload
 
-from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.load_case_points import Analysis, OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.file_log import logged_command
@@ -24,7 +24,7 @@ from fowtio.validation.report import validation_document
 from fowtio.validation.results import Validation
 from fowtio.validation.study import StudyValidation, validate_records, validate_study
 
-Subject = Model | OperatingPoints | Study | str | Path
+Subject = Model | OperatingPoints | Analysis | Study | str | Path
 Records = str | Path | Sequence[str | Path]
 
 
@@ -115,7 +115,7 @@ def validate(
     if isinstance(records, Reference):
         if folder is not None:
             raise TypeError("a report is written for files or a whole study, not for one Reference")
-        if not isinstance(model, Model | OperatingPoints):
+        if not isinstance(model, Model | OperatingPoints | Analysis):
             model = build(model if isinstance(model, Study) else load(model))
         return validate_reference(model, records, quadratic_drag=quadratic_drag, series=series)
     if series is not None:
@@ -146,6 +146,7 @@ def _study_of(subject: Subject) -> tuple[Study, Model | None]:
     """Return the study of a model, and the model if it may have been changed in Python."""
     if isinstance(subject, str | Path | Study):
         return (subject if isinstance(subject, Study) else load(subject)), None
+    subject = subject.analysed if isinstance(subject, Analysis) else subject
     model = subject if isinstance(subject, Model) else subject.model
     if (source := source_of(model)) is None:
         raise ModelError("the model was not built from a study or a deck; use fowtio.build")

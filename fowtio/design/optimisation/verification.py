@@ -22,10 +22,10 @@ from fowtio.design.tuning.trial import Targets
 from fowtio.design.tuning.tune import tune
 from fowtio.errors import FowtioError
 from fowtio.lifetime.site import Site
-from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.study import FatigueStudy, fatigue_study
 from fowtio.parallel import workers
 from fowtio.progress import prefixed
+from fowtio.results.runner import Work
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from fowtio_model.describe import brief_repr

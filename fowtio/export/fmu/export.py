@@ -13,7 +13,12 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity, concerning
-from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points, assemble_model
+from fowtio.analysis.load_case_points import (
+    Analysis,
+    OperatingPoints,
+    as_operating_points,
+    assemble_model,
+)
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
@@ -118,7 +123,7 @@ class Exported:
 
 @entry_point
 def export_fmu(
-    model: Model | OperatingPoints,
+    model: Model | OperatingPoints | Analysis,
     path: str | Path,
     *,
     case: str | None = None,
@@ -282,13 +287,16 @@ def export_fmu(
     return replace(exported, alerts=tuple(by_severity(alerts)))
 
 
-def _operating_points(model: Model | OperatingPoints, moving_base: bool) -> OperatingPoints:
+def _operating_points(
+    model: Model | OperatingPoints | Analysis, moving_base: bool
+) -> OperatingPoints:
     """Return the operating points of all load cases, on request for a prescribed motion."""
-    if moving_base and isinstance(model, OperatingPoints):
-        return assemble_model(on_moving_base(model.model), model.cases, model.settings)
     if moving_base and isinstance(model, Model):
         return as_operating_points(on_moving_base(model))
-    return as_operating_points(model)
+    points = as_operating_points(model)
+    if moving_base:
+        return assemble_model(on_moving_base(points.model), points.cases, points.settings)
+    return points
 
 
 def _findings(

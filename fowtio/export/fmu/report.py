@@ -11,7 +11,7 @@ from fowtio.export.fmu.tables import is_tabulated
 from fowtio.export.fmu.trials.bench import ChannelError
 from fowtio.report.document import Document, Rows
 from fowtio.report.table import Table, columns
-from fowtio.results.tables import sea_label
+from fowtio.results.model_tables import sea_label
 
 _COMPONENT = r"(Force|Moment)[XYZ]$|(?<=^Platform\.)(Surge|Sway|Heave|Roll|Pitch|Yaw)"
 

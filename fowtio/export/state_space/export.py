@@ -45,8 +45,8 @@ from fowtio.export.state_space.individual_pitch import (
 from fowtio.export.state_space.loops import Loop, rotor_loop
 from fowtio.export.state_space.model import LinearModel, about_point
 from fowtio.progress import Progress, entry_point
-from fowtio.results.checks import operating_point_alerts
-from fowtio.results.study_results import StudyResults, build
+from fowtio.results.analysis import build
+from fowtio.results.checks import all_alerts, operating_point_alerts
 from fowtio.study.study_file import Study
 from fowtio_model.dynamics.settings import Settings
 from fowtio_model.loads.channels import ChannelResponse, LinearOutputs, channel_mean, join_outputs
@@ -150,9 +150,8 @@ def state_space(
         )
     (result,) = solve_cases(operating_points.linear)
     result = with_resolved_loads(result, members=model.hull is not None)
-    results = StudyResults.of(operating_points, [result])
-    linear = _best_fit(results[0], headings, closed=loop == "closed", inputs=inputs)
-    alerts = by_severity([*linear.alerts, *concerning(results.alerts, [case.name])])
+    linear = _best_fit(result, headings, closed=loop == "closed", inputs=inputs)
+    alerts = by_severity([*linear.alerts, *concerning(all_alerts(model, [result]), [case.name])])
     return replace(linear, alerts=tuple(alerts))
 
 

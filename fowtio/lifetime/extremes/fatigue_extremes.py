@@ -11,7 +11,8 @@ from fowtio.lifetime.extremes.extreme_table import listed_extremes
 from fowtio.lifetime.load_cases import NORMAL, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import section_channels
-from fowtio.lifetime.streaming import Work, solve_rows
+from fowtio.lifetime.streaming import solve_rows
+from fowtio.results.runner import Work
 from fowtio_model.loads.resultants import OFFSET
 from fowtio_model.mooring.channels import is_tension
 

@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
-from fowtio.results.report.members import MemberCheck, strength_checks
+from fowtio.results.members import MemberCheck, strength_checks
 from fowtio_model.hull.stress import POINTS
 from fowtio_model.loads.lifetime import Damage, lifetime_damage
 from fowtio_model.loads.sn_curves import sn_curve, thickness_factor

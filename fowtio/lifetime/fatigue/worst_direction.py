@@ -22,7 +22,8 @@ from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import TowerStation, base_station, tower_stations
 from fowtio.lifetime.load_table import Failure, LoadTable, table_of_rows
 from fowtio.lifetime.moorings.strength import LineStrength
-from fowtio.lifetime.streaming import Work, solve_rows
+from fowtio.lifetime.streaming import solve_rows
+from fowtio.results.runner import Work
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

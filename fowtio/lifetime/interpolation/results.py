@@ -16,10 +16,11 @@ from fowtio.lifetime.interpolation.sampling import FIRST_ROWS, Measure, Measures
 from fowtio.lifetime.load_cases import EXTRAPOLATED
 from fowtio.lifetime.load_table import LoadTable, table_of_rows
 from fowtio.lifetime.sections import tower_resultants
-from fowtio.lifetime.streaming import Row, Work, solve_rows
+from fowtio.lifetime.streaming import Row, solve_rows
 from fowtio.progress import prefixed
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.results.checks import table_alerts
+from fowtio.results.runner import Work
 from fowtio_model.dynamics.settings import Settings
 
 MAX_SOLVED_POINTS, MAX_SOLVED_ROWS = 500, 5000  # a table with more of either is interpolated

@@ -40,7 +40,7 @@ from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.lifetime.verdict.stability import why_unchecked
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
-from fowtio.results.report.members import MemberCheck
+from fowtio.results.members import MemberCheck
 from fowtio_model.loads.lifetime import Damage
 from fowtio_model.loads.resultants import (
     BASE_MOMENT,

@@ -35,9 +35,9 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import channel_label, display_unit
+from fowtio.results.case_values import tower_moments
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
-from fowtio.results.tables import tower_moments
 from fowtio_model.loads.resultants import BASE_MOMENT
 from fowtio_model.mooring.channels import upper_tensions
 from fowtio_model.sizing.stability import IntactStability

@@ -7,7 +7,6 @@ from dataclasses import replace
 from itertools import compress
 
 from fowtio.alerts import INFO, has_errors, notes_of
-from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.lifetime.extremes.design_loads import DesignLoads
 from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases
 from fowtio.lifetime.extremes.ultimate import UltimateLoads
@@ -40,9 +39,11 @@ from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.report.table import Table, table_of
+from fowtio.results.case_values import tower_moments
 from fowtio.results.inputs import provenance_of
-from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
-from fowtio.results.tables import assumptions, method_assumptions, settings_table, tower_moments
+from fowtio.results.members import member_table, mode_drawing, utilisation_drawing
+from fowtio.results.model_tables import assumptions, method_assumptions
+from fowtio.results.tables import settings_table
 from fowtio.study.design_physics import ADDED
 from fowtio_model.loads.resultants import BASE_MOMENT
 from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS
@@ -175,12 +176,9 @@ def _main_loads(study: FatigueStudy, table: Table) -> Table:
 def _assumptions(study: FatigueStudy) -> list[str]:
     """Return the assumptions of `fowtio run`, followed by those of a lifetime."""
     loads = study.loads
-    operating_points = OperatingPoints(
-        model=loads.model, settings=loads.settings, cases=loads.cases, points=()
-    )
     of_shutdowns = [_SHUTDOWNS] if any(case.shutdown for case in loads.cases) else []
     of_hull = stability_assumptions(loads.model)
-    return [*assumptions(operating_points), *of_shutdowns, *of_hull, *_LIMITS]
+    return [*assumptions(loads.model, loads.cases), *of_shutdowns, *of_hull, *_LIMITS]
 
 
 def _drawings(study: FatigueStudy) -> Iterable[Drawing]:

@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.alerts import INFO, Alert, Verdict, by_severity
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.load_case_points import Analysis, OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
@@ -42,7 +42,6 @@ from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength, line_strengths, strength_alerts
 from fowtio.lifetime.site import Site
 from fowtio.lifetime.site_checks import site_alerts
-from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.criteria import (
     Criterion,
     design_criteria,
@@ -53,6 +52,7 @@ from fowtio.lifetime.verdict.governing import assumption_alerts, lifetime_alerts
 from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
+from fowtio.results.runner import Work
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import with_design_physics
@@ -106,7 +106,7 @@ class FatigueStudy(LifetimeLoads):
 
 @entry_point
 def fatigue_study(
-    study: Study | Model | OperatingPoints,
+    study: Study | Model | OperatingPoints | Analysis,
     site: Site | None = None,
     *,
     settings: FatigueSettings | None = None,
@@ -133,7 +133,7 @@ def fatigue_study(
         `loads.failed` and gives an error alert, and no verdict is then a pass.
     return_period : float
         Return period of the extreme conditions and the extrapolated loads [years].
-    work : fowtio.lifetime.streaming.Work, optional
+    work : fowtio.results.runner.Work, optional
         Parallel workers, and a folder from which an interrupted run continues.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
@@ -158,7 +158,10 @@ def fatigue_study(
     >>> lifetime = fowtio.fatigue_study(fowtio.load("my_study/oc4.fowt"), cases=[case])
     """
     require_type(
-        "study", study, Study | Model | OperatingPoints, "the result of load, build or analyse"
+        "study",
+        study,
+        Study | Model | OperatingPoints | Analysis,
+        "the result of load, build or analyse",
     )
     require_type("settings", settings, FatigueSettings | None, "fowtio.FatigueSettings")
 
@@ -302,8 +305,12 @@ def with_design_channels(model: Model, settings: FatigueSettings) -> Model:
     return replace(model, options=replace(model.options, extras=extras))
 
 
-def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], Settings]:
+def _inputs(
+    given: Model | OperatingPoints | Analysis,
+) -> tuple[Model, Sequence[LoadCase], Settings]:
     """Return a model with its default load cases and settings."""
+    if isinstance(given, Analysis):
+        given = given.analysed
     if isinstance(given, OperatingPoints):
         return given.model, given.cases, given.settings
     if (source := source_of(given)) is None:

@@ -37,6 +37,10 @@ from fowtio_model.reuse import shared_results
 
 __all__ = [
     "all_alerts",
+    "case_alerts",
+    "combined_alerts",
+    "merged",
+    "note_alerts",
     "operating_point_alerts",
     "input_alerts",
     "loads_alerts",
@@ -68,7 +72,20 @@ def model_alerts(
     model: Model, cases: Sequence[LoadCase], points: Iterable[OperatingPoint], settings: Settings
 ) -> tuple[Alert, ...]:
     """Return the alerts that are known before the load cases are solved, errors first."""
-    alerts = [*table_alerts(model, cases), *point_alerts(model, cases, points, settings)]
+    points = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
+    found = point_alerts(model, cases, points, settings)
+    found += (alert for case in cases for alert in case_alerts(model, case, settings))
+    return combined_alerts(model, cases, found, [text for point in points for text in point.notes])
+
+
+def combined_alerts(
+    model: Model, cases: Sequence[LoadCase], found: Iterable[Alert], notes: Iterable[str | Alert]
+) -> tuple[Alert, ...]:
+    """Return the `model_alerts` from those that were `found` at points and in load cases.
+
+    `notes` are those of the operating points.
+    """
+    alerts = [*table_alerts(model, cases), *merged(found), *note_alerts(model, cases, notes)]
     return tuple(by_severity([*alerts, *input_alerts(model, cases)]))
 
 
@@ -79,7 +96,7 @@ def table_alerts(model: Model, cases: Sequence[LoadCase]) -> list[Alert]:
     has_rotor_data = model.aerodynamics or model.turbines or model.thrust_table
     if not (has_rotor_data and any(case.wind_speed for case in cases)):
         of_rotor = tuple(replace(alert, severity=INFO) for alert in of_rotor)
-    return _merged([*of_floater, *of_rotor, *run_checks("cases", (model, cases), ())])
+    return merged([*of_floater, *of_rotor, *run_checks("cases", (model, cases), ())])
 
 
 @shared_results(4)
@@ -95,35 +112,33 @@ def _alerts_of_model_alone(model: Model) -> tuple[tuple[Alert, ...], tuple[Alert
 def point_alerts(
     model: Model,
     cases: Sequence[LoadCase],
-    points: Iterable[OperatingPoint],
+    points: Sequence[OperatingPoint],
     settings: Settings,
     *,
     lowest_wind: bool = True,
 ) -> list[Alert]:
-    """Run the checks of some load cases and their operating points, before they are solved.
+    """Run the checks of the operating points of load cases, given in ascending order of wind.
 
-    The notes on assumptions follow the alerts. `lowest_wind` says whether the `points` include the
-    lowest wind speed of the study, at which some checks run once.
+    `lowest_wind` says whether the `points` include the lowest wind speed of the study, at which
+    some checks run once.
     """
-    sorted_points = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
-    alerts = run_checks("settings", (settings, sorted_points), cases=())
-    if sorted_points and lowest_wind:
-        alerts += run_checks("lowest_wind", (model, sorted_points[0]), cases=())
+    alerts = run_checks("settings", (settings, points), cases=())
+    if points and lowest_wind:
+        alerts += run_checks("lowest_wind", (model, points[0]), cases=())
     case_names: dict[Operation, list[str]] = {}
     for case in cases:
         case_names.setdefault(case.operation, []).append(case.name)
-    for point in sorted_points:
+    for point in points:
         alerts += run_checks(
             "point", (model, point), case_names.get(point.operation, [point.label])
         )
-    for case in cases:
-        alerts += run_checks("case", (model, case), [case.name])
-        alerts += run_checks("case_settings", (model, case, settings), [case.name])
+    return alerts
 
-    # A note on other load cases, such as the deck's own one, does not concern these.
-    all_names = {case.name for case in cases}
-    notes = [note for note in _notes(model, sorted_points) if all_names.issuperset(note.states)]
-    return [*_merged(alerts), *notes]
+
+def case_alerts(model: Model, case: LoadCase, settings: Settings) -> list[Alert]:
+    """Run the checks of a load case before it is solved."""
+    alerts = run_checks("case", (model, case), [case.name])
+    return alerts + run_checks("case_settings", (model, case, settings), [case.name])
 
 
 def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
@@ -136,11 +151,8 @@ def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, 
     """
     if model.moving_base:
         return ()
-    out: list[Alert] = []
-    for item in loads:
-        known = item.known_alerts
-        out += run_checks("loads", (model, item), [item.case.name]) if known is None else known
-    return tuple(by_severity(_merged(out)))
+    found = (a for item in loads for a in run_checks("loads", (model, item), [item.case.name]))
+    return tuple(by_severity(merged(found)))
 
 
 def operating_point_alerts(operating_points: OperatingPoints) -> tuple[Alert, ...]:
@@ -161,7 +173,7 @@ def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ..
     return tuple(by_severity([*before, *loads_alerts(model, items)]))
 
 
-def _merged(alerts: Iterable[Alert]) -> list[Alert]:
+def merged(alerts: Iterable[Alert]) -> list[Alert]:
     """Return alerts of one text as one, with all its load cases."""
     out: dict[Alert, list[str]] = {}
     for alert in alerts:
@@ -169,11 +181,13 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
     return [replace(alert, states=tuple(dict.fromkeys(cases))) for alert, cases in out.items()]
 
 
-def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
-    """Return the assumptions that were made in reading and assembly."""
+def note_alerts(
+    model: Model, cases: Sequence[LoadCase], of_points: Iterable[str | Alert]
+) -> list[Alert]:
+    """Return the assumptions that were made in reading, and at the points of some load cases."""
     source = source_of(model)
     from_reading = source.notes if source else ()
-    texts = [*from_reading, *(text for point in points for text in point.notes)]
+    texts = [*from_reading, *of_points]
     texts += [
         f"the second-order wave forces come from {text}" for text in second_order_sources(model)
     ]
@@ -184,7 +198,9 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
         notes.insert(0, note(f"The model differs from its files in {names}", code="changed_model"))
     if source and source.modules:
         notes += [note(str(text), code="deck") for text in source.modules.notes]
-    return notes
+    # A note on other load cases, such as the deck's own one, does not concern these.
+    case_names = {case.name for case in cases}
+    return [alert for alert in notes if case_names.issuperset(alert.states)]
 
 
 def second_order_sources(model: Model) -> Iterator[str]:

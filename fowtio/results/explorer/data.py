@@ -3,45 +3,43 @@
 from __future__ import annotations
 
 import string
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from itertools import batched
+from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import ERROR, by_severity, concerning
-from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.load_case import LoadCase
+from fowtio.alerts import ERROR, Alert, by_severity, concerning, has_errors, require_plausible
+from fowtio.analysis.load_case import Operation
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult, Results
-from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.report.quantities import dof_label
-from fowtio.results.checks import all_alerts
+from fowtio.results.case_values import CaseSpectra, CaseValues
+from fowtio.results.collect import Keep, collect_results
 from fowtio.results.explorer.variations import Variations, slider_labels
 from fowtio.results.inputs import origin, provenance_of
+from fowtio.results.model_tables import conditions_label
+from fowtio.results.omitted_physics import severe_seas, unmeasured_alerts
+from fowtio.results.point_result import PointResult
+from fowtio.results.runner import Job, Work
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.study_results import StudyResults
-from fowtio.results.tables import conditions_label, main_headings
+from fowtio.scratch import ArrayStore
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.modes import leading_dof
 from fowtio_model.interpolation import interpolate
 from fowtio_model.loads.channels import MOTION_CHANNELS
-from fowtio_model.mooring.system import line_profiles, mooring_state
 from fowtio_model.turbine.structure.blade import BLADE_MODES, BladeModes
 from fowtio_model.turbine.structure.kinematics import RIGID_ROTOR_DOFS, ROTOR_DOFS
 from fowtio_model.turbine.structure.tower import TOWER_MODES, polynomial
 from fowtio_model.turbine.structure.turbine import TurbineStructure
 
-_AT_ONCE = 80  # load cases whose complete results are in memory together
+_UNUSED = "damping_with_drag", "member_stresses", "cables", "line_tension_std", "std_by_cause"
+_TO_MEASURE = "fowtio run measures this in the most severe load cases of a study."
 _EVEN, _PLOTTED = 70, 140  # frequencies in the plots: evenly spread over the grid, and at most
 _PLOT_TOLERANCE = 0.02  # relative error of a magnitude between them, at which no more are added
 _SHAPE_STATIONS = np.linspace(0, 1, 13)  # fractions of tower and blade
 _DRAWN = (*RIGID_ROTOR_DOFS, *ROTOR_DOFS)
-_STEP = np.array([0.5] * 3 + [0.01] * 3)  # m, rad: of the platform, for shapes of moved lines
-_LINE_POINTS = 31
 _LETTERS = np.array([*(string.ascii_letters + string.digits + "+/")], dtype="S1")
 
 
@@ -59,93 +57,84 @@ def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
     return {"shape": values.shape, "scale": _rounded(scale), "power": power, "data": text}
 
 
-def design_data(operating_points: OperatingPoints, groups: Sequence[Variations]) -> dict[str, Any]:
-    """Return the data of one design for the interactive explorer page, in SI units.
+def design_data(
+    design: OperatingPoints | StudyResults, groups: Sequence[Variations], work: Work
+) -> tuple[dict[str, Any], list[Alert]]:
+    """Return the data of one design for the page in SI units, and the errors of its load cases.
 
     The page's sliders vary a load case. Each of the `groups` maps one load case and its variations
-    to their slider positions, and all are solved here. A position for which `fowtio run` would
-    report no statistics is omitted, with the reason.
+    to their slider positions. A position for which `fowtio run` would report no statistics is
+    omitted, with the reason.
     """
-    model = operating_points.model
-    group_data: list[dict[str, Any]] = [
-        _description(group) | {"solved": [], "omitted": []} for group in groups
-    ]
-    batches = [
-        (group, data["solved"], data["omitted"], cases)
-        for group, data in zip(groups, group_data, strict=True)
-        for cases in batched(group, _AT_ONCE, strict=False)
-    ]
+    of_study, varied = _solved(design, groups, work)
+    model, settings, parts = design.model, design.settings, [*of_study, *varied]
+    solved = {item.case: item for results in parts for item in results}
+    points = {point.operation: point for results in parts for point in results.point_results}
+    measured = {storm.case for results in of_study for storm in results.omitted_physics}
+    shorten = provenance_of(model).without_folders
     # The page stores each pair of operating point and frequency grid once, from its first result.
-    first_results: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
-    plotted: dict[tuple[OperatingPoint, bytes], np.ndarray] = {}
-    known_results = (
-        {item.case: item for item in operating_points.case_results}
-        if isinstance(operating_points, Results)
-        else {}
-    )
+    operating: dict[tuple[Operation, bytes], dict[str, Any]] = {}
+    plotted: dict[tuple[Operation, bytes], np.ndarray] = {}
 
-    # A study's results also have alerts that need further solutions, such as `omitted_physics`.
-    known_alerts = operating_points.alerts if isinstance(operating_points, StudyResults) else ()
-
-    for group, solved, omitted, cases in batches:
-        results = [known_results[case] for case in cases if case in known_results]
-        if unsolved := [case for case in cases if case not in known_results]:
-            results += _solvable(operating_points, unsolved, omitted)
-        # Later batches reuse these operating points and their rotor simulations.
-        operating_points = replace(
-            operating_points, points=(*operating_points.points, *{r.point for r in results})
-        )
-
-        shorten = provenance_of(model).without_folders
-        alerts = by_severity(
-            a.with_texts(shorten) for a in (*all_alerts(model, results), *known_alerts)
-        )
-        for result in results:
-            case_alerts = concerning(alerts, [result.case.name])
-            if errors := [str(alert) for alert in case_alerts if alert.severity == ERROR]:
-                omitted.append(f"Omitted: {result.case.name}. {' '.join(errors)}")
+    group_data = []
+    for group in groups:
+        data = _description(group) | {"solved": [], "omitted": []}
+        for case, position in group.items():
+            item = solved.get(case)
+            results = next(results for results in parts if case in results.cases)
+            found = concerning(results.alerts, [case.name])
+            if item and case.name not in measured:
+                found += (*unmeasured_alerts(model, severe_seas(model, [item]), _TO_MEASURE),)
+            alerts = [alert.with_texts(shorten) for alert in by_severity(found)]
+            if item is None or has_errors(alerts):
+                errors = (str(alert) for alert in alerts if alert.severity == ERROR)
+                data["omitted"].append(f"Omitted: {case.name}. {' '.join(errors)}")
                 continue
-            key = result.point, result.omega.tobytes()
-            if key not in first_results:
-                first_results[key], plotted[key] = result, _plotted(result)
-            solved.append(
+            spectral = item.spectral
+            if (key := (case.operation, spectral.omega.tobytes())) not in operating:
+                point = points[case.operation]
+                plotted[key] = _plotted(spectral, point)
+                operating[key] = _operating_point(item, spectral.omega[plotted[key]], point)
+            data["solved"].append(
                 {
-                    "position": group[result.case],
-                    "operating": list(first_results).index(key),
-                    "alerts": list(dict.fromkeys(map(str, case_alerts))),
-                    "description": conditions_label(result.case),
-                    **_response(result, plotted[key]),
+                    "position": position,
+                    "operating": list(operating).index(key),
+                    "alerts": list(dict.fromkeys(map(str, alerts))),
+                    "description": conditions_label(case),
+                    **_response(item, spectral, plotted[key]),
                 }
             )
-    lines = {point: _lines(point) for point in {point for point, _ in first_results}}
-    return {
+        group_data.append(data)
+
+    page = {
         "title": origin(model)["title"],
-        "settings": operating_points.settings,
-        "duration": operating_points.settings.duration,
+        "settings": settings,
+        "duration": settings.duration,
         "points": group_data,
-        "operating": [
-            _operating_point(r, plotted[key], lines[r.point]) for key, r in first_results.items()
-        ],
+        "operating": list(operating.values()),
         "scene": _scene(model),
     }
+    return page, [a for results in of_study for a in results.alerts if a.severity == ERROR]
 
 
-def _solvable(
-    operating_points: OperatingPoints, cases: Sequence[LoadCase], omitted: list[str]
-) -> Iterator[LoadCaseResult]:
-    """Yield the results of the load cases that have a solution.
+def _solved(
+    design: OperatingPoints | StudyResults, groups: Sequence[Variations], work: Work
+) -> tuple[list[StudyResults], list[StudyResults]]:
+    """Return the results of the load cases as `fowtio run` has them, and of the variations.
 
-    Those that fail are found by bisection, and a message on each is appended to `omitted`.
+    These are linear, because nonlinear records of hundreds of storms would take an hour.
     """
-    try:
-        operating_points = operating_points.with_cases(cases)
-        yield from solve_cases(operating_points.linear)
-    except (CaseError, CheckError, ModelError) as error:
-        if len(cases) == 1:
-            omitted.append(f"Omitted: {cases[0].name}. {error}")
-        else:
-            yield from _solvable(operating_points, cases[: len(cases) // 2], omitted)
-            yield from _solvable(operating_points, cases[len(cases) // 2 :], omitted)
+    known = [design] if isinstance(design, StudyResults) else []
+    model, settings = design.model, design.settings
+    firsts = (next(iter(group)) for group in groups)
+    own = [case for case in firsts if not (known and case in design.cases)]
+    variations = [case for _, *others in groups for case in others]
+    solve = partial(collect_results, keep=Keep(omitted=_UNUSED), work=work, store=ArrayStore())
+    if own:
+        known += solve([Job(model, own, settings)], required=False)
+    require_plausible(alert for results in known for alert in results.alerts if not alert.states)
+    varied = solve([Job(model, variations, settings.linear)], required=False) if variations else []
+    return [results.with_omitted_physics(work) for results in known], varied
 
 
 def _description(group: Variations) -> dict[str, Any]:
@@ -162,12 +151,11 @@ def _description(group: Variations) -> dict[str, Any]:
     }
 
 
-def _response(result: LoadCaseResult, plotted: np.ndarray) -> dict[str, Any]:
+def _response(result: CaseValues, spectral: CaseSpectra, plotted: np.ndarray) -> dict[str, Any]:
     """Return the statistics of a load case, and its spectra at the `plotted` frequencies."""
-    statistics, channels = result.statistics, result.channels
-    waves = result.response.excitation.wave_spectrum
-    rao = _main_rao(result)[plotted].T
-    phase = dict(zip(channels.names, np.angle(rao), strict=True))
+    statistics = result.statistics
+    rao = _main_rao(spectral)[plotted].T
+    phase = dict(zip(statistics.names, np.angle(rao), strict=True))
     platform = [MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS]
     motion_phases = [phase.get(name, np.zeros(len(plotted))) for name, _ in platform]
 
@@ -183,35 +171,34 @@ def _response(result: LoadCaseResult, plotted: np.ndarray) -> dict[str, Any]:
     # `encoded` packs an array as text. It stores the root of order `power` to resolve small values.
     data = {
         "statistics": [_rounded(row) for row in table],
-        "spectrum": encoded(result.spectra[plotted].T, power=6),
+        "spectrum": encoded(spectral.total[plotted].T, power=6),
         "transfer": encoded(np.abs(rao), power=4),
         "phase": encoded(np.array(motion_phases)),
-        "waves": encoded(waves.sum(axis=0)[plotted], power=2),
+        "waves": encoded(spectral.wave_spectrum.sum(axis=0)[plotted], power=2),
     }
-    if result.point.wind is not None:
-        from_waves, _ = result.spectra_by_cause
-        data["fromWaves"] = encoded(from_waves[plotted].T, power=6)
+    if result.has_wind:
+        data["fromWaves"] = encoded(spectral.from_waves[plotted].T, power=6)
     return data
 
 
-def _main_rao(result: LoadCaseResult) -> np.ndarray:
+def _main_rao(spectral: CaseSpectra) -> np.ndarray:
     """Return the RAOs (frequencies, channels) for the heading with the most wave energy."""
-    return result.channels.to_wave[main_headings(result)[0]]
+    return spectral.to_wave[spectral.main_headings[0]]
 
 
-def _plotted(result: LoadCaseResult) -> np.ndarray:
+def _plotted(spectral: CaseSpectra, point: PointResult) -> np.ndarray:
     """Return the indices of the frequencies through which the page draws its curves.
 
     An even selection with the resonances is refined where the lines between its points miss an RAO
     or a spectrum most, such as in the notch beside the heave resonance.
     """
-    even = np.linspace(0, len(result.omega) - 1, _EVEN).round().astype(int)
-    peaks = np.abs(result.omega - result.point.modes.frequency[:, None]).argmin(axis=1)
+    even = np.linspace(0, len(spectral.omega) - 1, _EVEN).round().astype(int)
+    peaks = np.abs(spectral.omega - point.modes.frequency[:, None]).argmin(axis=1)
     chosen = np.union1d(even, peaks)
 
-    magnitudes = np.hstack([np.abs(_main_rao(result)), np.sqrt(np.abs(result.spectra))])
+    magnitudes = np.hstack([np.abs(_main_rao(spectral)), np.sqrt(np.abs(spectral.total))])
     floor = 0.01 * magnitudes.max(axis=0) + 1e-9  # smaller values and rounding errors do not count
-    x, y = np.log(result.omega), np.log(np.maximum(magnitudes, floor))
+    x, y = np.log(spectral.omega), np.log(np.maximum(magnitudes, floor))
     while len(chosen) < _PLOTTED:
         error = np.abs(interpolate(x, x[chosen], y[chosen]) - y).max(axis=1)
         if error.max() < _PLOT_TOLERANCE:
@@ -224,34 +211,24 @@ def _rounded(values: np.ndarray) -> list[float]:
     return [float(f"{value:.5g}") for value in values]
 
 
-def _operating_point(
-    result: LoadCaseResult, plotted: np.ndarray, lines: dict[str, Any] | None
-) -> dict[str, Any]:
+def _operating_point(result: CaseValues, omega: np.ndarray, point: PointResult) -> dict[str, Any]:
     """Return the channels, frequencies, natural modes and mooring shapes for the explorer page.
 
     The page stores them once for all results with the same operating point and frequency grid.
     """
+    lines = point.lines
     return {
         "channels": result.statistics.names,
         "units": result.statistics.units,
-        "omega": _rounded(result.omega[plotted]),
+        "omega": _rounded(omega),
         "rotating": result.case.wind_speed > 0 and result.case.parked is None,
-        "pitch": _blade_pitch(result),
-        "modes": _modes(result.point),
-        "lines": lines,
+        "pitch": point.blade_pitch,
+        "modes": _modes(point),
+        "lines": lines and {"shape": encoded(lines.drawn), "rates": encoded(lines.rates)},
     }
 
 
-def _blade_pitch(result: LoadCaseResult) -> float:
-    """Return the mean blade pitch [rad], with which the directions of the blade modes turn."""
-    point, parked = result.point, result.case.parked
-    if parked or not point.wind_speed:
-        return (parked or result.model.standstill).blade_pitch
-    controls = point.turbine.controls
-    return point.mean_offset.get("blade_pitch", controls.point if controls else 0.0)
-
-
-def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
+def _modes(point: PointResult) -> list[dict[str, Any]]:
     """Return name, period [s], damping ratio and shape of the modes.
 
     A shape has the real and imaginary parts of the motions that the page can draw. A mode is not
@@ -267,7 +244,7 @@ def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
             "drawn": leading_dof(name) in _DRAWN,
             "shape": {
                 dof: _rounded(np.array([motion.real, motion.imag]))
-                for dof, motion in zip(point.system.dofs, shape, strict=True)
+                for dof, motion in zip(point.dofs, shape, strict=True)
                 if dof in _DRAWN and abs(motion) > 1e-5
             },
         }
@@ -275,24 +252,6 @@ def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
             modes.names, modes.frequency, modes.damping_ratio, modes.shape.T, strict=True
         )
     ]
-
-
-def _lines(point: OperatingPoint) -> dict[str, Any] | None:
-    """Return the shapes (lines, points, 3) of the moorings; None without moorings.
-
-    Their "rates" are the derivatives with respect to the six platform motions, by central
-    differences.
-    """
-    system, state = point.system.mooring, point.mean.mooring
-    if system is None or state is None:
-        return None
-
-    steps = np.diag(_STEP)
-    offsets = state.offset + np.vstack([np.zeros(len(steps)), steps, -steps])
-    shapes, _ = line_profiles(system, mooring_state(system, offsets), _LINE_POINTS)
-    ahead, behind = np.split(shapes[1:].reshape(2 * len(steps), -1), 2)
-    rates = (ahead - behind) / (2 * steps.max(axis=1, keepdims=True))
-    return {"shape": encoded(shapes[0]), "rates": encoded(rates)}
 
 
 def _scene(model: Model) -> dict[str, Any]:

@@ -12,15 +12,16 @@ import numpy as np
 
 from fowtio.alerts import first_few, has_errors, notes_of, with_count
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
-from fowtio.analysis.model import Model
 from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, USED
 from fowtio.formats.hydro.common import describe_contents
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section
-from fowtio.results import tables
+from fowtio.results import model_tables, tables
 from fowtio.results.checks import operating_point_alerts, second_order_sources
 from fowtio.results.checks.inputs import applied_coverage
-from fowtio.results.inputs import origin, provenance_of
+from fowtio.results.inputs import origin, provenance_of, study_path, turbine_data
+from fowtio.results.members import mode_drawing
+from fowtio.results.point_result import ModeValues, point_results
 from fowtio.results.report.agreement import comparison_blocks, comparisons_of
 from fowtio.results.report.campbell import (
     campbell_drawings,
@@ -28,10 +29,10 @@ from fowtio.results.report.campbell import (
     campbell_opening,
     campbell_section,
 )
-from fowtio.results.report.members import mode_drawing
 from fowtio.study.building.source import source_of
 from fowtio_model.describe import quantity
 from fowtio_model.dynamics.force import ConstantMatrices
+from fowtio_model.dynamics.modes import Modes
 from fowtio_model.hydro.morison import added_mass_of
 from fowtio_model.hydro.radiation import consistency_text
 
@@ -52,13 +53,16 @@ class NaturalMode:
 
 def modes_document(operating_points: OperatingPoints) -> Document:
     """Return the natural modes; the key `modes` has those of the first operating point."""
-    points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in operating_points.points]
+    values = point_results(operating_points)
+    points = [
+        {"wind_speed": p.operation.wind_speed, "modes": mode_data(p.modes, p.dofs)} for p in values
+    ]
     note = (
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses the infinite-frequency added mass, as a linearisation without radiation memory does"
     )
     diagram = campbell_of_points(operating_points)
-    path = study_path(operating_points)
+    path = study_path(operating_points.model)
     data = {
         "units": {"wind_speed": "m/s"},
         "case": path,
@@ -68,15 +72,12 @@ def modes_document(operating_points: OperatingPoints) -> Document:
         "campbell": diagram,
     }
     periods = [
-        tables.natural_periods(operating_points, without_memory=True),
-        tables.published_periods(operating_points),
+        tables.natural_periods(values, without_memory=True),
+        model_tables.published_periods(operating_points),
     ]
     return replace(
         _model_document(operating_points, data),
-        summary=[
-            tables.periods_by_point(operating_points),
-            tables.damping_by_point(operating_points),
-        ],
+        summary=[tables.periods_by_point(values), tables.damping_by_point(values)],
         name="modes",
         title=origin(operating_points.model)["title"],
         cover=Cover(
@@ -124,7 +125,7 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
         "turbine": turbine_data(operating_points.model),
         "hydrostatics": operating_points.model.hydro.contents.stiffness,
         "units": units,
-        "case": study_path(operating_points),
+        "case": study_path(operating_points.model),
         "frequencies": len(operating_points.model.hydro.omega),
         "headings": np.asarray(operating_points.model.hydro.heading).size,
         "drag_elements": len(operating_points.points[0].system.drag),
@@ -132,8 +133,13 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
         "operating_points": [_contributions(p) for p in operating_points.points],
     }
 
-    summary: list[Block] = [model_contents(operating_points), tables.conditions(operating_points)]
-    summary.append(tables.mass_and_stiffness(operating_points))
+    model, first = operating_points.model, operating_points.points[0]
+    where = operating_points.label(first)
+    summary: list[Block] = [
+        model_contents(operating_points),
+        model_tables.conditions(model, operating_points.cases),
+        model_tables.mass_and_stiffness(model, model_tables.contributions(first, where), where),
+    ]
     data["comparisons"] = comparisons = comparisons_of(operating_points.model)
     summary += comparison_blocks(comparisons)
     details: list[Block] = []
@@ -152,12 +158,13 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
         summary += _input_lists(entries)
     else:
         for point in operating_points.points:
+            where = operating_points.label(point)
             details += [
-                tables.subtracted_parts(operating_points, point),
-                tables.contributions(operating_points, point),
+                model_tables.subtracted_parts(point, where),
+                model_tables.contributions(point, where),
             ]
 
-    title = f"{study_path(operating_points)}: {origin(operating_points.model)['title']}"
+    title = f"{study_path(operating_points.model)}: {origin(operating_points.model)['title']}"
     return replace(
         _model_document(operating_points, data), title=title, summary=summary, details=details
     )
@@ -196,17 +203,6 @@ def _model_document(operating_points: OperatingPoints, data: dict) -> Document:
         passed=not has_errors(alerts),
         ignores_quiet=True,
     )
-
-
-def study_path(operating_points: OperatingPoints) -> Path | None:
-    """Return the study file; None for a model that was written in Python."""
-    return operating_points.model.source.study.path if operating_points.model.source else None
-
-
-def turbine_data(model: Model) -> dict[str, str] | None:
-    """Return the model of the turbine and the use of the .lin files, as the JSON documents do."""
-    source = source_of(model)
-    return source.turbine_origin._asdict() if source and source.turbine_origin else None
 
 
 def model_contents(operating_points: OperatingPoints) -> Rows:
@@ -263,9 +259,8 @@ def _members(members: Any) -> str:
     )
 
 
-def mode_data(point: OperatingPoint) -> list[NaturalMode]:
+def mode_data(modes: Modes | ModeValues, dofs: Sequence[str]) -> list[NaturalMode]:
     """Return the natural modes as the JSON output lists them."""
-    modes = point.modes
     return [
         NaturalMode(
             name=name,
@@ -273,7 +268,7 @@ def mode_data(point: OperatingPoint) -> list[NaturalMode]:
             period_s=2 * np.pi / modes.frequency[k],
             damping_ratio=modes.damping_ratio[k],
             period_infinite_added_mass_s=2 * np.pi / modes.frequency_infinite[k],
-            shape=dict(zip(point.system.dofs, np.abs(modes.shape[:, k]), strict=True)),
+            shape=dict(zip(dofs, np.abs(modes.shape[:, k]), strict=True)),
         )
         for k, name in enumerate(modes.names)
     ]

@@ -15,7 +15,8 @@ from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Sec
 from fowtio.report.provenance import Provenance
 from fowtio.report.quantities import del_note
 from fowtio.report.table import Table, columns, damping_cell, joined, table_of, transposed
-from fowtio.results import tables
+from fowtio.results import model_tables, tables
+from fowtio.results.case_values import CaseValues
 from fowtio.results.farm import FarmResults, assemble_farm
 from fowtio.results.inputs import setting_texts
 from fowtio.results.report.check_and_modes import mode_data
@@ -97,7 +98,7 @@ def _assumptions(results: FarmResults) -> list[str]:
     texts = (
         text
         for floater_options in options
-        for text in tables.method_assumptions(floater_options, results.cases)
+        for text in model_tables.method_assumptions(floater_options, results.cases)
     )
     return list(dict.fromkeys(texts))
 
@@ -140,7 +141,7 @@ def _offsets(results: FarmResults) -> Table:
     """Return the table of the mean offsets of each floater at each operating point."""
     rows = [
         {"Load case": label, "Floater": name, "Wind [m/s]": floater_point.wind_speed}
-        | tables.offset_cells(floater_point, PLATFORM_DOFS)
+        | tables.offset_cells(floater_point.mean_offset, PLATFORM_DOFS)
         for point, label in _points(results).items()
         for name, floater_point in zip(results.farm.names, point.points, strict=True)
     ]
@@ -228,7 +229,7 @@ def _anchors(results: FarmResults) -> Table | None:
 
 def _key_figures(results: FarmResults) -> Table:
     summaries = [
-        (name, tables.summary([item.floaters[name] for item in results]))
+        (name, tables.summary([CaseValues.of(item.floaters[name]) for item in results]))
         for name in results.farm.names
     ]
     return joined("farm_summary", "Key figures", "Floater", summaries)
@@ -254,12 +255,12 @@ def _tensions(item: FarmCaseResult) -> Table | None:
 
 def _statistics(item: FarmCaseResult) -> Iterator[Table]:
     for name, result in item.floaters.items():
-        table = tables.statistics_table(result)
+        table = tables.statistics_table(CaseValues.of(result))
         yield replace(table, name=f"{table.name}_{slug(name)}", title=f"{name}: {table.title}")
 
 
 def _load_case_section(item: FarmCaseResult, results: FarmResults) -> Section:
-    text = f"{tables.conditions_label(item.case)}. {_AXES} {del_note(results.settings)}"
+    text = f"{model_tables.conditions_label(item.case)}. {_AXES} {del_note(results.settings)}"
     content: list[Block] = [text, _tensions(item), Figures(group=f"responses {item.case.name}")]
     name = item.case.name
     return Section(f"Responses and loads: {name}", content, fold=list(_statistics(item)), case=name)
@@ -294,8 +295,8 @@ def _data(results: FarmResults) -> dict[str, Any]:
                 "heading": floater.heading,
                 "wind_speed": floater_point.wind_speed,
                 "mean_offset": floater_point.mean_offset,
-                "modes_with_others_held": mode_data(floater_point),
-                **(load_case_data(item.floaters[floater.name]) if item else {}),
+                "modes_with_others_held": mode_data(floater_point.modes, floater_point.system.dofs),
+                **(load_case_data(CaseValues.of(item.floaters[floater.name])) if item else {}),
             }
         case_data[case.name] = {
             "floaters": floaters,

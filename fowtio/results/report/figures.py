@@ -7,8 +7,6 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import slug
 from fowtio.report.chart import Axis, Chart, Curve, single_panel
 from fowtio.report.drawing import Drawing
@@ -21,16 +19,19 @@ from fowtio.report.quantities import (
     panel_label,
     worth_drawing,
 )
+from fowtio.results.case_values import CaseValues
 from fowtio.results.charts import Curves, line_styles, spectrum_chart, transfer_chart
+from fowtio.results.description import MEMBER_NOTE, member_checks
 from fowtio.results.labelled import wave_transfers, wind_transfers
+from fowtio.results.members import mode_drawing, utilisation_drawing
+from fowtio.results.model_tables import conditions_label
 from fowtio.results.report.coefficients import coefficient_drawing
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
-from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
+from fowtio.results.study_results import StudyResults
 from fowtio_model.catalogue import point_channels
 from fowtio_model.frequencies import in_band
-from fowtio_model.loads.channels import ChannelResponse
-from fowtio_model.mooring.channels import upper_tensions
+from fowtio_model.loads.statistics import Statistics
 
 _MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 _NACELLE = ("NcIMUTAxs", "NcIMUTAys")
@@ -41,36 +42,44 @@ _TOGETHER = 8  # curves in one panel; with more, a figure for every operating po
 _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 
-def drawings(
-    operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
-) -> Iterator[Drawing]:
-    """Yield the figures of a study: RAOs, spectra, the floater and its coefficients."""
-    tensions = upper_tensions(operating_points.model.mooring, loads[0].channels.names)
+def drawings(loads: Sequence[CaseValues]) -> Iterator[Drawing]:
+    """Yield the RAOs and spectra of load cases."""
+    tensions = loads[0].upper_tensions
     for where, transfers in _in_waves(loads):
         yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
         yield _logarithmic(where, transfers, MOTIONS, "motions")
         yield _logarithmic(where, transfers, (*TOWER_BASE, *_NACELLE, *tensions), "loads")
-        for point in operating_points.model.options.extras.points:
-            yield _of_point(point.name, where, transfers)
-    if any(has_wind(item) for item in loads):
+        for name in loads[0].point_names:
+            yield _of_point(name, where, transfers)
+    if any(item.has_wind for item in loads):
         yield _rao_wind(loads)
-    for item in loads:
-        yield _spectra(item)
-    yield draw_scene(model_scene(operating_points.model))
-    yield coefficient_drawing(operating_points.model.hydro)
+    yield from map(_spectra, loads)
 
 
-def _in_waves(loads: Sequence[LoadCaseResult]) -> Iterator[tuple[str, list[Curves]]]:
+def model_drawings(results: StudyResults) -> Iterator[Drawing]:
+    """Yield the floater and its coefficients, and the modes and stresses of an elastic hull."""
+    model = results.model
+    yield draw_scene(model_scene(model))
+    yield coefficient_drawing(model.hydro)
+    if model.hull:
+        operation = results.point_results[0].operation
+        case = next(case for case in results.cases if case.operation == operation)
+        yield mode_drawing(results.analysed.point_of(case))
+        if members := member_checks(model, results.case_results):
+            yield utilisation_drawing(model.hull.frame, members, MEMBER_NOTE)
+
+
+def _in_waves(loads: Sequence[CaseValues]) -> Iterator[tuple[str, list[Curves]]]:
     """Yield the RAOs for each figure, with the label of their operating point.
 
     A few RAOs share one figure, whose label is empty.
     """
-    if sum(len(main_headings(item)) for item in loads) <= _TOGETHER:
+    if sum(len(item.spectral.main_headings) for item in loads) <= _TOGETHER:
         yield "", wave_transfers(loads)
         return
-    groups: dict[str, list[LoadCaseResult]] = {}
+    groups: dict[str, list[CaseValues]] = {}
     for item in loads:
-        groups.setdefault(item.point.label, []).append(item)
+        groups.setdefault(item.point_label, []).append(item)
     for where, items in groups.items():
         yield where, wave_transfers(items, among=loads)
 
@@ -145,14 +154,12 @@ def _logarithmic(
     )
 
 
-def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
+def _rao_wind(loads: Sequence[CaseValues]) -> Drawing:
     """Return magnitude and phase of motions and loads per m/s of the wind over the rotor."""
     transfers = wind_transfers(loads)
-    first = next(item for item in loads if has_wind(item))
-    std = dict(zip(first.channels.names, first.statistics.std, strict=True))
-    tensions = sorted(
-        upper_tensions(first.model.mooring, first.channels.names), key=lambda name: -std[name]
-    )
+    first = next(item for item in loads if item.has_wind)
+    std = dict(zip(first.statistics.names, first.statistics.std, strict=True))
+    tensions = sorted(first.upper_tensions, key=lambda name: -std[name])
     # Of the mooring lines, only the one whose tension varies most is drawn.
     chart, omitted = _bode(transfers, (*_WIND_LOADS, *tensions[:1]), per="(m/s)")
     return Drawing(
@@ -172,7 +179,7 @@ def _suffix(where: str) -> str:
     return f"_{slug(where)}" if where else ""
 
 
-def _shown(item: Curves | ChannelResponse, channels: Sequence[str], size: np.ndarray) -> list[str]:
+def _shown(item: Curves | Statistics, channels: Sequence[str], size: np.ndarray) -> list[str]:
     """Return the `channels` that are worth drawing, because they are not negligible.
 
     `size` is a measure of the response, such as σ, for every channel of `item`. Surge, heave and
@@ -215,11 +222,10 @@ def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tup
     return transfer_chart(transfers, shown, per=per), note
 
 
-def _spectra(item: LoadCaseResult) -> Drawing:
+def _spectra(item: CaseValues) -> Drawing:
     """Return the response spectra of a load case with the parts that waves and wind cause."""
-    excitation, channels = item.response.excitation, item.channels
-    from_waves, from_wind = item.spectra_by_cause
-    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *upper_tensions(item.model.mooring, channels.names))
+    spectral, channels = item.spectral, item.statistics
+    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *item.upper_tensions)
     shown = _shown(channels, wanted, item.statistics.std)
 
     def part(
@@ -231,23 +237,24 @@ def _spectra(item: LoadCaseResult) -> Drawing:
         """
         return Curves(
             label=label,
-            omega=item.omega,
+            omega=spectral.omega,
             names=(*channels.names, source),
             units=(*channels.units, unit),
             values=np.column_stack([spectra, source_psd]),
         )
 
-    curves = [part("from waves", from_waves, _WAVES, "m", excitation.wave_spectrum.sum(axis=0))]
-    if has_wind(item) or has_rotation(item):
+    waves = spectral.wave_spectrum.sum(axis=0)
+    curves = [part("from waves", spectral.from_waves, _WAVES, "m", waves)]
+    if item.has_wind or item.has_rotation:
         curves.append(
-            part("from wind and rotation", from_wind, _WIND, "m/s", excitation.wind_spectrum)
+            part("from wind and rotation", spectral.from_wind, _WIND, "m/s", spectral.wind_spectrum)
         )
         shown += _shown(channels, ROTOR_LOADS, item.statistics.std)
-    causes = [_WAVES, _WIND] if has_wind(item) else [_WAVES]
+    causes = [_WAVES, _WIND] if item.has_wind else [_WAVES]
     return Drawing(
-        name=f"spectra_{slug(item.case.name)}",
-        group=f"spectra {item.case.name}",
-        title=f"Response spectra: {item.case.name}",
+        name=f"spectra_{slug(item.name)}",
+        group=f"spectra {item.name}",
+        title=f"Response spectra: {item.name}",
         caption=f"{conditions_label(item.case)}. One-sided spectra; the parts add up to the total.",
         figure=spectrum_chart(curves, [*causes, *shown]),
     )

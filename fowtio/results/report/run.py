@@ -20,50 +20,33 @@ from fowtio.alerts import (
     with_count,
 )
 from fowtio.analysis.load_case import water_labels
-from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.parameters import changed_values
-from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.selection import underestimated_channels
-from fowtio.errors import require_type
+from fowtio.errors import ModelError, require_type
 from fowtio.formats.hydro.wamit_qtf import write_member_drift
 from fowtio.progress import Progress, entry_point
-from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
+from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
-from fowtio.report.quantities import display_unit, dof_label, dof_list
+from fowtio.report.quantities import display_unit, dof_label
 from fowtio.report.table import Table, number
 from fowtio.results import tables
+from fowtio.results.case_values import CaseValues
 from fowtio.results.corrections import with_corrections
-from fowtio.results.inputs import analysis_provenance, origin, turbine_statement
+from fowtio.results.model_tables import conditions_label
 from fowtio.results.omitted_physics import (
     OMITTED_PHYSICS,
     largest_offset,
     largest_tension,
     omitted_physics_table,
 )
-from fowtio.results.report.check_and_modes import mode_data, study_path, turbine_data
-from fowtio.results.report.members import (
-    MemberCheck,
-    member_table,
-    mode_drawing,
-    strength_checks,
-    utilisation_drawing,
-)
+from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.variants import with_variants
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.study_results import (
-    StudyResults,
-    with_omitted_physics_alert,
-    write_study_netcdf,
-)
+from fowtio.results.saved import write_study_netcdf
+from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import cable_data, cable_table
-from fowtio.study.building.source import source_of
 from fowtio_model.conventions import dof_unit
-from fowtio_model.hull.stress import YIELD_STRENGTH
 from fowtio_model.loads.channels import ROTOR_CHANNELS
 from fowtio_model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, OFFSET
-from fowtio_model.loads.statistics import stack
-from fowtio_model.mooring.channels import upper_tensions
 from fowtio_model.turbine.control.response import ROTOR_SIGNALS
 
 _CONVENTIONS = (
@@ -79,10 +62,6 @@ _CONVENTIONS = (
     "Channel names are those of OpenFAST. Tower-base loads are in the axes of the platform, yaw-"
     "bearing moments in those of the tower top, and root moments in those of the pitched blade 1.",
     "Rotations in deg, forces in kN, moments in MN m; the netCDF file in SI units and radians.",
-)
-_MEMBERS = (
-    "The stress is the expected maximum of the nominal longitudinal stress in any load case. The"
-    f" utilisation is its ratio to {YIELD_STRENGTH / 1e6:g} MPa, without safety factors."
 )
 
 
@@ -103,7 +82,8 @@ def write_results(
     Parameters
     ----------
     results : StudyResults
-        The results of `analyse` or `run_study`.
+        The results of `analyse`, `run_study` or `load_results`. Saved results lack the model, so
+        their report has no drawings of the floater and its coefficients.
     folder : str or Path
         Folder for `results.nc`, `results.xlsx` and `report.html`.
     figures, report : bool
@@ -137,7 +117,9 @@ def write_results(
     require_type("results", results, StudyResults, "what fowtio.analyse returns")
     if not results.case_results:
         raise ValueError("there are no results to write: no load cases were solved")
-    document = run_document(with_omitted_physics_alert(results), sheets=sheets)
+    if with_inputs and results.read_data:
+        raise ModelError("saved results do not hold their input files; omit with_inputs")
+    document = run_document(results.with_omitted_physics(), sheets=sheets)
     if not report:
         document = replace(document, cover=None)
     document = write_document(
@@ -151,14 +133,14 @@ def write_results(
 def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
     loads = results.case_results
-    source = source_of(results.model)
-    names = origin(results.model)
+    described = results.description
+    names = described.origin
     storms = omitted_physics_table(results.omitted_physics)
     document = Document(
         title=names["title"],
         alerts=results.alerts,
         summary=[
-            tables.periods_by_point(results),
+            tables.periods_by_point(results.point_results),
             _key_figures(results) if loads else None,
             with_corrections("", loads) or None,  # the terminal omits the notes of tables
             storms,
@@ -170,17 +152,16 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     if not loads:
         return document
 
-    members = _member_checks(results)
-    sections = _sections(results, members)
-    overview = _key_figures(results), storms, tables.main_loads(loads), tables.conditions(results)
+    sections = _sections(results)
+    overview = _key_figures(results), storms, tables.main_loads(loads), described.conditions
     document = replace(
         document,
         details=[tables.main_loads(loads), *(b for section in sections for b in section.content)],
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
             origin=_source(names["study"], names["deck"]),
-            commission=source.study.commission if source else None,
-            lead=_lead(results),
+            commission=described.commission,
+            lead=described.lead,
             verdicts=[plausibility(results.alerts)],
             opening=[Figures(group="system")],
             cards=[
@@ -190,9 +171,9 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             ],
             tables=tuple(filter(None, overview)),
         ),
-        provenance=analysis_provenance(results),
+        provenance=results.provenance,
         sections=sections,
-        drawings=lambda: _drawings(results, members),
+        drawings=lambda: _drawings(results),
         sheets=workbook_sheets(results, spectra=sheets),
         workbook="results",
         attachments={
@@ -211,79 +192,52 @@ def _source(study: str, deck: str) -> str:
 
 def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None]]:
     """Return the writer of the members' QTF in the highest sea; empty without such a QTF."""
-    highest = max(results, key=lambda item: item.case.wave_height)
-    if results.model.drift_members is None or highest.drift is None:
+    if results.read_data or results.model.drift_members is None:
         return {}
-    return {"second_order.12d": partial(write_member_drift, highest.drift, results.model.hydro)}
+    highest = max(results, key=lambda item: item.case.wave_height)
+    is_kept = highest.case is max(results.cases, key=lambda case: case.wave_height)
+    drift = highest.spectral.drift if is_kept else highest.solution.drift
+    write = drift and partial(write_member_drift, drift, results.model.hydro)
+    return {"second_order.12d": write} if write else {}
 
 
-def _lead(results: StudyResults) -> str:
-    """Return in a few sentences what was analysed, and with which model of the turbine."""
-    model = results.model
-    count = len(model.mooring.line_names) if model.mooring else 0
-    lines = f", with {with_count(count, 'mooring line')}" if count else ""
-    names = [item.case.name for item in results.case_results]
-    cases = f"the load case {names[0]!r}" if len(names) == 1 else f"{len(names)} load cases"
-    return (
-        f"The turbine has a rotor diameter of {model.rotor.diameter:.4g} m. Its floater displaces"
-        f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. This report"
-        f" gives natural periods, motions and loads in {cases}, from the linearised equations of"
-        f" motion in the frequency domain. {turbine_statement(model)}"
-    ).strip()
+def _drawings(results: StudyResults) -> Iterator[Drawing]:
+    """Yield the figures of the report. Saved results lack those of the model."""
+    from fowtio.results.report.figures import drawings, model_drawings  # loads matplotlib
+
+    yield from drawings(results.case_results)
+    if results.known_points:
+        yield from model_drawings(results)
 
 
-def _member_checks(results: StudyResults) -> list[MemberCheck]:
-    """Return the expected maximum stresses in the tubes of an elastic hull."""
-    hull = results.model.hull
-    stresses = list(filter(None, (item.member_stresses for item in results.case_results)))
-    if hull is None or not stresses:
-        return []
-    cases = [item.case for item in results.case_results]
-    return strength_checks(hull.frame, stack(stresses).largest, cases, YIELD_STRENGTH)
-
-
-def _drawings(results: StudyResults, members: Sequence[MemberCheck]) -> Iterator[Drawing]:
-    """Yield the figures of the report, and those of an elastic hull if there is one."""
-    from fowtio.results.report.figures import drawings  # loads matplotlib
-
-    yield from drawings(results, results.case_results)
-    if hull := results.model.hull:
-        yield mode_drawing(results.points[0])
-        if members:
-            yield utilisation_drawing(hull.frame, members, _MEMBERS)
-
-
-def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Section]:
+def _sections(results: StudyResults) -> list[Section]:
     """Return the sections of the report; the workbook has the further tables."""
-    loads = results.case_results
+    loads, points, described = results.case_results, results.point_results, results.description
     periods = [
-        tables.periods_by_point(results),
-        tables.damping_by_point(results),
+        tables.periods_by_point(points),
+        tables.damping_by_point(points),
         tables.damping_with_drag(loads),
     ]
-    terms = tables.mass_and_stiffness(results)
-    assumptions = Bullets("Assumptions", tables.assumptions(results))
+    of_model = [described.main_data, described.mass_and_stiffness, Figures(group="hull")]
     return [
         Section("Response amplitude operators", [Figures(group="rao")]),
-        Section("Natural periods", periods, fold=[tables.natural_periods(results)]),
+        Section("Natural periods", periods, fold=[tables.natural_periods(points)]),
         *map(_load_case_section, loads),
-        Section(
-            "Elastic hull",
-            [Figures(group="members"), member_table(members, _MEMBERS) if members else None],
-        ),
-        Section("Moorings", [tables.mooring_tensions(results, loads), cable_table(loads)]),
-        Section("Model", [_description(results), terms, Figures(group="hull"), assumptions]),
+        Section("Elastic hull", [Figures(group="members"), described.members]),
+        Section("Moorings", [tables.mooring_tensions(loads), cable_table(loads)]),
+        Section("Model", [*of_model, Bullets("Assumptions", described.assumptions)]),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]
 
 
-def _load_case_section(item: LoadCaseResult) -> Section:
+def _load_case_section(item: CaseValues) -> Section:
     """Return the section of the report with the statistics and spectra of one load case."""
-    name = item.case.name
-    iterations = with_count(int(item.response.iterations), "iteration")
-    text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations}."
-    hertz = item.omega / (2 * np.pi)
-    text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
+    name = item.name
+    iterations = with_count(item.drag_iterations, "iteration")
+    text = f"{conditions_label(item.case)}. Drag converged in {iterations}."
+    count, *limits = item.grid
+    low, high = np.divide(limits, 2 * np.pi)
+    text += f" The grid has {count} frequencies from {low:.3g} to {high:.3g} Hz."
     if item.correction:
         text += " The spectra are linear, and lack what nonlinear records add to the statistics."
     return Section(
@@ -294,10 +248,10 @@ def _load_case_section(item: LoadCaseResult) -> Section:
     )
 
 
-def _mode_cards(operating_points: OperatingPoints) -> list[Card]:
+def _mode_cards(results: StudyResults) -> list[Card]:
     """Return the platform's natural periods and the tower's frequency at the first point."""
-    first = operating_points.points[0]
-    where = ", ".join([first.label, *water_labels(first.operation, operating_points.model.current)])
+    first = results.point_results[0]
+    where = ", ".join([first.label, *water_labels(first.operation, results.description.current)])
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))
     cards = [
         Card(label=f"{dof_label(dof)}, natural period", value=f"{1 / hertz[dof]:.1f} s", note=where)
@@ -318,7 +272,7 @@ def _too_low(alerts: Sequence[Alert], case: str) -> list[Alert]:
 def _key_figures(results: StudyResults) -> Table:
     """Return the summary of all load cases, with a note on the figures that are too low."""
     table, remarks = tables.summary(results.case_results), []
-    for case in (item.case.name for item in results.case_results):
+    for case in (item.name for item in results.case_results):
         channels = (name for alert in _too_low(results.alerts, case) for name in alert.channels)
         if labels := dict.fromkeys("offset" if n == OFFSET else "tension" for n in channels):
             remarks.append(f"Too low in {case!r}, as a warning says: {' and '.join(labels)}.")
@@ -331,15 +285,13 @@ def _extreme_cards(results: StudyResults) -> list[Card]:
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
     channels_by_label = {"offset": [OFFSET], "heel": [HEEL]}
-    if not loads[0].model.tower_in_subdyn:
+    if loads[0].tower_moments == (BASE_MOMENT,):
         channels_by_label["tower-base moment"] = [BASE_MOMENT]
-    channels_by_label["tension"] = upper_tensions(loads[0].model.mooring, units)
+    channels_by_label["tension"] = list(loads[0].upper_tensions)
 
     cards = []
     for label, names in channels_by_label.items():
-        extremes = [
-            (item.largest[n], n, item.case.name) for item in loads for n in names if n in units
-        ]
+        extremes = [(item.largest[n], n, item.name) for item in loads for n in names if n in units]
         if extremes:
             value, name, case = max(extremes)
             unit, factor = display_unit(units[name])
@@ -376,7 +328,7 @@ def _reservations(
     results: StudyResults, case: str, channel: str, rivals: Sequence[str]
 ) -> Iterator[str]:
     """Yield why the maximum of a channel in a load case may understate it or its `rivals`."""
-    solved = [item.case.name for item in results.case_results]
+    solved = [item.name for item in results.case_results]
     own_alerts = concerning(results.alerts, [case])
     too_low = [name for name in solved if _name_any(_too_low(results.alerts, name), rivals)]
     doubtful = [name for name in solved if _name_any(concerning(results.alerts, [name]), rivals)]
@@ -390,7 +342,7 @@ def _reservations(
         yield f"may be higher in {first_few(doubtful)}, see the warnings"
     elif any(not alert.channels for alert in own_alerts):  # such a warning can concern any result
         yield "see the warnings"
-    if not (results[case].case.wave_height or tables.has_wind(results[case])):
+    if not (results[case].case.wave_height or results[case].has_wind):
         yield "no waves or turbulence"
     if failed := [other.name for other in results.cases if other.name not in solved]:
         yield f"without {first_few(failed)}, see the error"
@@ -402,50 +354,25 @@ def _name_any(alerts: Sequence[Alert], channels: Sequence[str]) -> bool:
     return any(names.intersection(alert.channels) for alert in alerts)
 
 
-def _description(operating_points: OperatingPoints) -> Rows:
-    """Return the table "Main data" of the report: dimensions, masses, water and DOFs."""
-    model = operating_points.model
-    structure, tower, hydro = model.structure, model.tower, model.hydro
-    values = (
-        ("Rotor diameter", structure.rotor.diameter, "m"),
-        ("Hub height above still water", structure.hub_height, "m"),
-        ("Length of the tower", tower.top_height - tower.base_height, "m"),
-        ("Mass of the platform", structure.platform.mass * 1e-3, "t"),
-        ("Centre of mass of the platform, z", float(structure.platform.centre[2]), "m"),
-        ("Displaced volume", hydro.volume, "m³"),
-        ("Water depth", model.depth, "m"),
-        ("Density of the water", model.density, "kg/m³"),
-    )
-    rows = [(name, f"{number(value)} {unit}") for name, value, unit in values]
-    if model.mooring is not None:
-        rows.append(("Mooring lines", str(len(model.mooring.line_names))))
-    signals = ROTOR_SIGNALS[1:]  # unknowns of the closed loop; only the speed is a motion
-    dofs = (
-        dof for point in operating_points.points for dof in point.system.dofs if dof not in signals
-    )
-    rows.append(("Degrees of freedom", dof_list(dofs)))
-    return Rows("Main data", rows)
-
-
 def _data(results: StudyResults) -> dict:
     """Return the load cases without errors as data; the top level repeats the first one."""
-    loads = results.case_results
-    cases = {item.case.name: load_case_data(item) for item in loads}
+    loads, first = results.case_results, results.point_results[0]
+    cases = {item.name: load_case_data(item) for item in loads}
     common = {
-        "case": study_path(results),
-        "title": origin(results.model)["title"],
+        "case": results.description.study_path,
+        "title": results.description.origin["title"],
         "settings": results.settings,
-        "turbine": turbine_data(results.model),
+        "turbine": results.description.turbine,
         "states": cases,
         "omitted_physics": results.omitted_physics,
-        "modes": mode_data(results.points[0]),
+        "modes": mode_data(first.modes, first.dofs),
         "notes": notes_of(results.alerts),
     }
     if results.variants:
         common["variants"] = {
             name: {
-                "changes": changed_values(variant.model),
-                "states": {item.case.name: load_case_data(item) for item in variant},
+                "changes": variant.description.changes,
+                "states": {item.name: load_case_data(item) for item in variant},
                 "alerts": variant.alerts,
             }
             for name, variant in results.variants.items()
@@ -457,7 +384,7 @@ def _data(results: StudyResults) -> dict:
         [n for n in results.statistics.names if n not in resultants.names]
     )
     units = {
-        "mean_offset": {d: dof_unit(d) for d in loads[0].point.system.dofs},
+        "mean_offset": {d: dof_unit(d) for d in loads[0].mean_offset},
         "mooring.stiffness": "N/m, N, N m",
         "mooring.fairlead_tension": "N",
         "mooring.anchor_tension": "N",
@@ -467,14 +394,12 @@ def _data(results: StudyResults) -> dict:
         "statistics": dict(zip(channels.names, channels.units, strict=True)),
         "resultants": dict(zip(resultants.names, resultants.units, strict=True)),
     }
-    return {**cases[loads[0].case.name], "units": units, "state": loads[0].case.name, **common}
+    return {**cases[loads[0].name], "units": units, "state": loads[0].name, **common}
 
 
-def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
+def load_case_data(item: CaseValues) -> dict[str, Any]:
     """Return the mean position and the statistics of one load case."""
-    point, statistics = item.point, item.statistics
-    too_low = underestimated_channels(item.model, item.case.operation)
-    offset = point.mean_offset
+    statistics, offset = item.statistics, dict(item.mean_offset)
     # The rotor signals take the means of this load case instead of those of the equilibrium.
     for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
         if signal in offset:
@@ -483,14 +408,14 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
         "wind_speed": item.case.wind_speed,
         "mean_offset": offset,
         "statistics": statistics.by_channel(),
-        "underestimated_channels": [name for name in statistics.names if name in too_low],
+        "underestimated_channels": item.underestimated_channels,
         "corrected_channels": item.correction.channels if item.correction else (),
         "resultants": item.resultants.by_channel(),
-        "drag_iterations": item.response.iterations,
+        "drag_iterations": item.drag_iterations,
     }
-    if point.mean.mooring is not None:
+    if item.static_mooring is not None:
         keys = ("stiffness", "force", "fairlead_tension", "anchor_tension")
-        out["mooring"] = {key: getattr(point.mean.mooring, key) for key in keys}
+        out["mooring"] = {key: getattr(item.static_mooring, key) for key in keys}
     if item.cables:
         out["cables"] = cable_data(item)
     return out

@@ -7,14 +7,13 @@ from dataclasses import replace
 from functools import partial
 
 from fowtio.alerts import INFO
-from fowtio.atomic import safe_name
 from fowtio.report.document import Bullets, Document, Section
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Column, Table, columns
 from fowtio.results.corrections import correction_sentence
 from fowtio.results.key_figures import KeyFigure, governing_figures, mode_figures, response_figures
-from fowtio.results.study_results import StudyResults, write_study_netcdf
-from fowtio.study.building.source import source_of
+from fowtio.results.saved import variant_file, write_study_netcdf
+from fowtio.results.study_results import StudyResults
 from fowtio.study.variants import ORIGINAL
 
 Figures = Mapping[str, KeyFigure]
@@ -42,12 +41,12 @@ def with_variants(document: Document, results: StudyResults) -> Document:
             _of_case(results, case),
             {name: _of_case(variant, case) for name, variant in variants.items()},
         )
-        for number, case in enumerate((item.case.name for item in results), start=1)
+        for number, case in enumerate((item.name for item in results), start=1)
     ]
     definitions = _definitions(results)
     warnings = Bullets("Errors and warnings of the variants alone", _own_alerts(results))
     files = {
-        f"variants/{safe_name(name)}/results.nc": partial(write_study_netcdf, variant, variant=name)
+        variant_file(name): partial(write_study_netcdf, variant, variant=name)
         for name, variant in solved.items()
     }
     section = Section("Variants", [definitions, overall, warnings], fold=by_case)
@@ -61,12 +60,12 @@ def with_variants(document: Document, results: StudyResults) -> Document:
 
 
 def _names(results: StudyResults) -> set[str]:
-    return {item.case.name for item in results}
+    return {item.name for item in results}
 
 
 def _governing(variant: StudyResults | None, original: StudyResults) -> Figures:
     """Return the figures of a variant in the load cases for which the original has results."""
-    return governing_figures(variant[item.case.name] for item in original) if variant else {}
+    return governing_figures(variant[item.name] for item in original) if variant else {}
 
 
 def _of_case(results: StudyResults, case: str) -> Figures:
@@ -98,12 +97,7 @@ def _comparison(
 
 
 def _definitions(results: StudyResults) -> Table:
-    source = source_of(results.model)
-    assert source is not None  # the variants are those of a study
-    rows = tuple(
-        (name, "; ".join(str(c) for c in source.study.variants if c.variant == name))
-        for name in results.variants
-    )
+    rows = tuple(results.description.variants.items())
     headings = columns("Variant | Changes, in SI units")
     return Table(name="variant_inputs", title="Variants", columns=headings, rows=rows)
 
@@ -111,7 +105,7 @@ def _definitions(results: StudyResults) -> Table:
 def _corrections(results: StudyResults, variants: Mapping[str, StudyResults]) -> str:
     return correction_sentence(
         {
-            f"{name}: {item.case.name}": item.correction.channels
+            f"{name}: {item.name}": item.correction.channels
             for name, design in {ORIGINAL: results, **variants}.items()
             for item in design
             if item.correction

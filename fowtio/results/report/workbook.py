@@ -8,24 +8,18 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio import __version__
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.lazy import pd
 from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import ROW, Table, columns, joined
 from fowtio.report.workbook import Numbers
 from fowtio.results import tables
+from fowtio.results.case_values import CaseValues
 from fowtio.results.corrections import with_corrections
 from fowtio.results.dataset import CONVENTIONS
-from fowtio.results.inputs import origin
+from fowtio.results.model_tables import conditions_label
 from fowtio.results.omitted_physics import omitted_physics_table
 from fowtio.results.study_results import StudyResults
-from fowtio.results.tables import (
-    cable_table,
-    conditions_label,
-    has_rotation,
-    has_wind,
-    main_headings,
-)
+from fowtio.results.tables import cable_table
 from fowtio_model.dynamics.settings import Settings
 
 # The headings of the statistics that do not have the unit of their channel
@@ -41,33 +35,38 @@ def workbook_sheets(
     results: StudyResults, *, spectra: bool = False
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
     """Return the name and content of every sheet; `spectra` adds the RAOs and PSDs."""
-    loads = results.case_results
+    loads, points = results.case_results, results.point_results
     statistics = statistics_sheet(results.to_pandas(resultants=True), results.settings)
     contents: dict[str, Table | Numbers | None] = {
         "Summary": tables.summary(loads),
         "Omitted physics": omitted_physics_table(results.omitted_physics),
-        "Load cases": tables.conditions(results),
-        "Natural periods": tables.natural_periods(results),
+        "Load cases": results.description.conditions,
+        "Natural periods": tables.natural_periods(points),
         "Damping with drag": tables.damping_with_drag(loads),
-        "Mean offsets": tables.mean_offsets(results),
+        "Mean offsets": tables.mean_offsets(points),
         "Rotor": tables.rotor_operation(loads),
-        "Mooring tensions": tables.mooring_tensions(results, loads),
+        "Mooring tensions": tables.mooring_tensions(loads),
         "Power cables": cable_table(loads),
         "Statistics": replace(statistics, note=with_corrections(statistics.note, loads)),
     }
     if spectra:
         for item in loads:
-            contents[f"RAO {item.case.name}"] = _rao(item)
-            contents[f"PSD {item.case.name}"] = _psd(item)
+            contents[f"RAO {item.name}"] = _rao(item)
+            contents[f"PSD {item.name}"] = _psd(item)
 
     # Each of these sheets joins the tables of all operating points that have one.
-    for name, title, tabulate in (
-        ("Contributions", "Contributions to the equation of motion", tables.contributions),
-        ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
+    for name, title, by_point in (
+        (
+            "Contributions",
+            "Contributions to the equation of motion",
+            [(point.name, point.contributions) for point in points],
+        ),
+        (
+            "Subtracted",
+            "Subtracted from the linearisations",
+            [(point.name, point.subtracted) for point in points if point.subtracted],
+        ),
     ):
-        by_point = [
-            (results.label(p), table) for p in results.points if (table := tabulate(results, p))
-        ]
         if by_point:
             contents[name] = joined(name.lower(), title, "Operating point", by_point)
     contents["Settings"] = tables.settings_table(results.settings)
@@ -99,62 +98,61 @@ def statistics_sheet(statistics: pd.DataFrame, settings: Settings) -> Table:
     )
 
 
-def _rao(item: LoadCaseResult) -> Numbers:
+def _rao(item: CaseValues) -> Numbers:
     """Return magnitudes and phases of all channels per wave amplitude and per wind speed."""
-    channels = item.channels
-    main = main_headings(item)
-    degrees = np.degrees(item.response.excitation.heading)
+    spectral, channels = item.spectral, item.statistics
+    main = spectral.main_headings
+    degrees = np.degrees(spectral.heading)
     # For each input: the suffix of its headings, its unit, and the transfer functions.
     blocks = [
-        (f" {degrees[k]:g}°" if len(main) > 1 else "", "m", channels.to_wave[k]) for k in main
+        (f" {degrees[k]:g}°" if len(main) > 1 else "", "m", spectral.to_wave[k]) for k in main
     ]
-    if has_wind(item):
-        blocks.append((" wind", "(m/s)", channels.to_wind))
+    if item.has_wind:
+        blocks.append((" wind", "(m/s)", spectral.to_wind))
     values = {}
     for suffix, per, transfer in blocks:
         for name, si_unit, rao in zip(channels.names, channels.units, transfer.T, strict=True):
             unit, factor = display_unit(si_unit)
             values[f"{name}{suffix} [{unit}/{per}]"] = np.abs(rao) * factor
             values[f"{name}{suffix} phase [deg]"] = np.angle(rao, deg=True)
-    return _over_frequency(item, values)
+    return _over_frequency(spectral.omega, values)
 
 
-def _psd(item: LoadCaseResult) -> Numbers:
+def _psd(item: CaseValues) -> Numbers:
     """Return the PSDs of waves, wind and all channels, and the part of each that wind causes."""
-    excitation, channels = item.response.excitation, item.channels
-    values = {"Waves [m²/Hz]": excitation.wave_spectrum.sum(axis=0)}
-    parts = {"": item.spectra}
-    if has_wind(item) or has_rotation(item):
-        values["Wind [(m/s)²/Hz]"] = excitation.wind_spectrum
-        _, from_wind = item.spectra_by_cause
-        parts[" of wind"] = from_wind
+    spectral, channels = item.spectral, item.statistics
+    values = {"Waves [m²/Hz]": spectral.wave_spectrum.sum(axis=0)}
+    parts = {"": spectral.total}
+    if item.has_wind or item.has_rotation:
+        values["Wind [(m/s)²/Hz]"] = spectral.wind_spectrum
+        parts[" of wind"] = spectral.from_wind
     for k, name in enumerate(channels.names):
         unit, factor = display_unit(channels.units[k])
         for suffix, spectra in parts.items():
             values[f"{name}{suffix} [{squared(unit)}/Hz]"] = spectra[:, k] * factor**2
     per_hertz = {heading: 2 * np.pi * spectrum for heading, spectrum in values.items()}
-    return _over_frequency(item, per_hertz)
+    return _over_frequency(spectral.omega, per_hertz)
 
 
-def _over_frequency(item: LoadCaseResult, values: dict[str, np.ndarray]) -> Numbers:
-    """Return columns, given by their headings, beside the frequencies of a load case."""
+def _over_frequency(omega: np.ndarray, values: dict[str, np.ndarray]) -> Numbers:
+    """Return columns, given by their headings, beside their frequencies [rad/s]."""
     return Numbers(
         headings=["frequency [Hz]", *values],
-        values=np.column_stack([item.omega / (2 * np.pi), *values.values()]),
+        values=np.column_stack([omega / (2 * np.pi), *values.values()]),
         formats=["0.00000", *("0.0" if "phase" in name else "0.0000E+00" for name in values)],
     )
 
 
 def _notes(results: StudyResults) -> Table:
     """Return origin, load cases, assumptions and conventions."""
-    names = origin(results.model)
+    names = results.description.origin
     rows = [
         ("Study", f"{names['study']}: {names['title']}"),
         ("Deck", f"{names['deck']}: {names['deck_title']}".removesuffix(": ")),
         ("Software", f"fowtio {__version__}"),
-        *((f"Load case {item.case.name}", conditions_label(item.case)) for item in results),
+        *((f"Load case {item.name}", conditions_label(item.case)) for item in results),
         *((alert.severity.capitalize(), f"{alert} [{alert.code}]") for alert in results.alerts),
-        *(("Assumption", text) for text in tables.assumptions(results)),
+        *(("Assumption", text) for text in results.description.assumptions),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),
         ("Units", "Rotations in deg, forces in kN, moments in MN m."),
         ("Phases", "In deg; positive phases lead the wave crest."),

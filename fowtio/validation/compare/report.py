@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from fowtio.alerts import has_errors
 from fowtio.atomic import slug
 from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
@@ -178,6 +179,7 @@ def comparison_document(comparison: Comparison) -> Document:
             Section("Alerts and assumptions of the models", notes),
         ],
         alerts=comparison.alerts,
+        passed=not has_errors(comparison.alerts),
         drawings=lambda: drawings(comparison),
         sheets=[("Sources", sources), *((name, [table]) for name, table in tables.items())],
         data=_data(comparison),

@@ -60,7 +60,7 @@ class Comparison:
     cases : tuple of CaseComparison
         The results of the sources side by side, for each load case.
     alerts : tuple of Alert
-        Where the conditions of the sources differ.
+        The errors and warnings of the models, and where the conditions of the sources differ.
     tables : tuple of Table
         Sources, natural periods and the statistics of the main channels. For coefficient files:
         the sources, and the largest differences.

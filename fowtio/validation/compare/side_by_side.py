@@ -10,7 +10,15 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import (
+    ERROR,
+    WARNING,
+    Alert,
+    by_severity,
+    concerning,
+    load_cases,
+    require_plausible,
+)
 from fowtio.errors import ModelError, require_type
 from fowtio.progress import Progress, entry_point
 from fowtio.report.quantities import unique_labels
@@ -96,7 +104,7 @@ def compare(
         labels = file_labels(paths) if are_coefficients(paths) else unique_labels(paths)
         paths = dict(zip(labels, paths, strict=True))
     for item in paths.values():
-        expected = "a path or the results of analyse; for saved results, give their folder"
+        expected = "a path or the results of analyse or load_results"
         require_type("a source", item, str | Path | StudyResults, expected)
     items = {str(label): item for label, item in paths.items()}
     if are_coefficients(list(items.values())):
@@ -113,7 +121,8 @@ def compare(
         replace(source, periods=side.periods)
         for source, side in zip(sources, cases[0].sides, strict=True)
     )
-    comparison = Comparison(sources=sources, cases=cases, alerts=tuple(_alerts(sources, cases)))
+    alerts = tuple(_alerts(sources, cases, case))
+    comparison = Comparison(sources=sources, cases=cases, alerts=alerts)
     return replace(comparison, tables=tuple(all_tables(comparison)))
 
 
@@ -182,6 +191,7 @@ def _cases(
         for source in with_names:
             names = [side.case for side in source.sides]
             if wanted not in names:
+                require_plausible((a for a in source.alerts if a.states), wanted, source.path)
                 raise ModelError(
                     f"{source.path}: no load case {wanted!r}; there are {', '.join(names)}"
                 )
@@ -225,9 +235,28 @@ def _angle_between(side: Side, other: Side) -> float:
     return float(abs(wrapped(side.wave_heading - other.wave_heading)))
 
 
-def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
-    """Return alerts about the records, and a warning where the sources differ in sea or wind."""
+def _named(alert: Alert) -> str:
+    """Return the message of an alert; that of an error says which load cases it concerns."""
+    is_about_cases = alert.severity == ERROR and alert.states
+    concerned = f" This concerns {load_cases(alert.states)}." if is_about_cases else ""
+    return alert.message + concerned
+
+
+def _alerts(
+    sources: Sequence[ComparedSource], cases: Sequence[CaseComparison], wanted: str | None
+) -> list[Alert]:
+    """Return the alerts of models and records, and a warning where sea or wind differ.
+
+    An error is reported even for a load case that is not compared, because it may be the reason.
+    """
     alerts = finding_alerts(f for source in sources for f in source.findings)
+    for k, source in enumerate(sources):
+        compared = concerning(source.alerts, [case.sides[k].case for case in cases])
+        alerts += (
+            replace(a, kind=f"{source.label} {a.kind}", message=f"{source.label}: {_named(a)}")
+            for a in source.alerts
+            if a in compared or (a.severity == ERROR and (wanted is None or wanted in a.states))
+        )
     for case in cases:
         texts = []
         for name, text, unit, relative, absolute in _CONDITIONS:
@@ -259,4 +288,4 @@ def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) 
                     size=len(texts),
                 )
             )
-    return alerts
+    return by_severity(alerts)

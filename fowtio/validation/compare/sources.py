@@ -10,6 +10,7 @@ from tempfile import TemporaryDirectory
 
 import numpy as np
 
+from fowtio.alerts import INFO, Alert, require_plausible
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.registry import recognise
 from fowtio.formats.results import RESULTS
@@ -19,9 +20,10 @@ from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, read_frequency_table
 from fowtio.lazy import xr
 from fowtio.progress import log, prefixed
+from fowtio.results.analysis import run_study
 from fowtio.results.charts import Curves
-from fowtio.results.dataset import study_dataset
-from fowtio.results.study_results import StudyResults, run_study
+from fowtio.results.saved import load_results
+from fowtio.results.study_results import StudyResults
 from fowtio.study.references import Reference
 from fowtio.study.study_file import load
 from fowtio.validation.inference.report import assumptions
@@ -110,6 +112,8 @@ class ComparedSource:
         Whether its load cases have names that others can share.
     notes : tuple of str
         The alerts of a model with their severity, including its assumptions.
+    alerts : tuple of Alert
+        The errors and warnings of a model.
     """
 
     label: str
@@ -120,6 +124,7 @@ class ComparedSource:
     named_cases: bool = False
     findings: tuple[ChannelFinding, ...] = ()
     notes: tuple[str, ...] = ()
+    alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
 
@@ -149,15 +154,14 @@ def read_source(
         The file cannot be read or holds no results.
     """
     if isinstance(path, StudyResults):
-        dataset = study_dataset(path, path.case_results, path.alerts)  # solves nothing again
-        return _of_results(dataset, label, Path(label), "results in memory")
+        return _of_results(path, label, Path(label), "results in memory")
     path = Path(path)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         with prefixed(label):
-            results = run_study(path)
+            results = run_study(path, jobs=None)
         if not results.case_results:
-            raise ModelError(f"{path}: no load case can be solved; fowtio check {path} says why")
-        return _of_results(results.to_xarray(), label, path, "model")
+            require_plausible(results.alerts, path=path)
+        return _of_results(results, label, path, "model")
 
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
@@ -173,7 +177,7 @@ def read_source(
     # A file that a study names as a reference is a time series; others are recognised here.
     if reference is None and (file_format := recognise(file)) not in SERIES_FORMATS:
         if file_format is RESULTS:
-            return _of_results(file_format.read(file), label, path, "results of fowtio")
+            return _of_results(load_results(file), label, path, "results of fowtio")
         expected = "a study, a deck, results of fowtio, a time series, or a table of spectra"
         raise FormatError(file, None, expected, file_format.name)
 
@@ -208,11 +212,12 @@ def model_in_conditions(
     return replace(source, path=path, notes=(note, *source.notes))
 
 
-def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> ComparedSource:
-    """Prepare a results dataset of fowtio for a comparison, with one `Side` for each load case.
+def _of_results(results: StudyResults, label: str, path: Path, kind: str) -> ComparedSource:
+    """Prepare results of fowtio for a comparison, with one `Side` for each load case.
 
     `kind` describes the source in words.
     """
+    data = results.dataset()  # solves nothing again
     sides = tuple(_of_case(data.sel(case=name), label) for name in data.case.values)
     return ComparedSource(
         label=label,
@@ -221,6 +226,7 @@ def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Compared
         sides=sides,
         named_cases=True,
         notes=tuple(data.attrs.get("notes", "").splitlines()),
+        alerts=tuple(alert for alert in results.alerts if alert.severity != INFO),
     )
 
 

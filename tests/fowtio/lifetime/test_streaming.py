@@ -19,9 +19,10 @@ from fowtio.errors import ModelError
 from fowtio.forces import Force
 from fowtio.lifetime import streaming
 from fowtio.lifetime.load_table import load_table
-from fowtio.lifetime.streaming import Work, solve_rows
+from fowtio.lifetime.streaming import solve_rows
 from fowtio.parallel import workers
 from fowtio.progress import sent_to
+from fowtio.results.runner import Work
 from fowtio_model.values import fingerprint
 from tests.support.models import shared_model
 

@@ -11,7 +11,7 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.errors import CheckError, FowtioError, ModelError
-from fowtio.results.study_results import run_study
+from fowtio.results.analysis import run_study
 from fowtio.study.building.operating_points import assemble_study
 
 pytestmark = pytest.mark.extended

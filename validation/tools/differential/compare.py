@@ -14,7 +14,7 @@ import pandas as pd
 from fowtio.alerts import INFO
 from fowtio.errors import FowtioError, ModelError
 from fowtio.progress import log
-from fowtio.results.study_results import run_study
+from fowtio.results.analysis import run_study
 from validation.tools.differential.references import CHANNELS, GROUPS, QUANTITIES, outdated
 from validation.tools.differential.variants import BASE, Variant, write_deck
 

@@ -15,7 +15,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
-from fowtio.results.study_results import run_study
+from fowtio.results.analysis import run_study
 from fowtio.study.study_file import Study, load
 from validation.tools.scorecard.references import pooled_statistics, read_reference
 from validation.tools.scorecard.wind import POINTS
