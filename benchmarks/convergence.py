@@ -51,7 +51,7 @@ def changes(model, cases, settings, *, realisations: bool = True) -> pd.DataFram
             extreme / b.largest,
         )
         table = pd.DataFrame(100 * np.abs(columns).T, index=names, columns=LIMITS.index)
-        codes = {alert.code for alert in loads_alerts(model, [default])}
+        codes = {alert.code for alert in default.alerts}
         tables[default.case.name] = table.assign(alert="unresolved_resonance" in codes)
     return pd.concat(tables)
 

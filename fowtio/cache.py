@@ -198,12 +198,12 @@ def unfinished_folder(key: str | None) -> Iterator[Path | None]:
                 remove_files(path_inside(parent, folder.name), "*.npz")
 
 
-def forget(kind: str | None = None) -> None:
-    """Release the values of one kind that this process keeps, or by default all."""
+def forget(kind: str | None = None, spare: int = 0) -> None:
+    """Release all values that this process keeps, or those of one kind but the last `spare`."""
     if kind is None:
         _in_memory.clear()
     else:
-        _in_memory.pop(kind, None)
+        _in_memory[kind] = dict(list(_in_memory[kind].items())[-spare:] if spare else ())
 
 
 @cache

@@ -223,14 +223,6 @@ class OperatingPoint:
         """Return the `input_spectra` of seas and of this wind at frequencies (n,) [rad/s]."""
         return self.system.linear_turbine.excitation(omega, seas, self.wind, headings)
 
-    def release(self) -> None:
-        """Free the tables with which load cases are solved. A further solution rebuilds them."""
-        self.system.linear_turbine.release()
-        self.simulations.clear()
-        if self.system.mooring is not None:
-            self.system.mooring.line_models.clear()
-        forget("operating point")  # this also frees the points of locked rotors
-
     def rotating(self, response: Response) -> RotatingLoads | None:
         """Return what the rotation adds to the `outputs`; None for a locked rotor or matrices."""
         turbine = self.system.linear_turbine

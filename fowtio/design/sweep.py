@@ -17,11 +17,10 @@ from itertools import permutations, product
 from typing import Any, Literal, NamedTuple
 from uuid import uuid4
 
-import FAILED
 import numpy as np
 from numpy.typing import ArrayLike
 
-from fowtio.alerts import ERROR, WARNING, Alert, by_cause
+from fowtio.alerts import ERROR, FAILED, WARNING, Alert, by_cause
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.locked_rotors import locked_rotors

@@ -14,6 +14,7 @@ from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.cache import forget
 from fowtio.packing import by_name, pack, unpack
 from fowtio.progress import prefixed
 from fowtio.results.case_result import CaseResult
@@ -52,7 +53,10 @@ class Keep(Reduction):
 
     def of_point(self, model: Model, point: OperatingPoint) -> Any:
         """Return the point, or its values."""
-        return point if self.solutions else point_result(model, point)
+        if self.solutions:
+            return point
+        forget("operating point", spare=1)  # the next task may have more of its load cases
+        return point_result(model, point)
 
     def of_case(self, solution: LoadCaseResult, locked: Sequence) -> tuple[CaseResult, Any]:
         """Return the result, and its packed spectra if it is detached."""

@@ -67,7 +67,7 @@ def main() -> None:
     for result in fowtio.analyse(
         model, CASES, replace(model.settings, duration=DURATION)
     ).case_results:
-        for section, by_channel in errors(result).items():
+        for section, by_channel in errors(result.solution).items():
             listed = ", ".join(f"{name} {100 * error:.1f}" for name, error in by_channel.items())
             print(f"{result.case.name}, {section.lower()}: {listed}", flush=True)
 

@@ -56,7 +56,8 @@ def spectral_errors(study: LifetimeLoads, hours: int = 5) -> pd.DataFrame:
     cases = within_turbine_data(study.loads.model, worst)[0]
     rng = np.random.default_rng(1)
     errors = []
-    for result in fowtio.analyse(study.loads.model, cases, study.loads.settings):
+    for item in fowtio.analyse(study.loads.model, cases, study.loads.settings):
+        result = item.solution
         spectrum = stress_spectrum(result, row)
         histories = gaussian_histories(spectrum, result.omega, 3600.0, STEP, rng, hours)
         counted = rainflow_del(list(histories[..., None]), STEP, SLOPES[:, None])[:, 0]

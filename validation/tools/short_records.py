@@ -98,7 +98,7 @@ def replay_errors(simulated: pd.DataFrame, recorded: pd.DataFrame) -> pd.DataFra
 
 def run_errors(study: Study, channels: list[str], duration: float) -> pd.DataFrame:
     """Return the `errors` of `run` against a simulated record of a duration [s]."""
-    result = fowtio.analyse(fowtio.build(study), study.cases)[0]
+    result = fowtio.analyse(fowtio.build(study), study.cases)[0].solution
     series = simulate_channels(result, Realisation(count=round(duration / STEP), step=STEP))
     spectral = result.statistics.select(channels)
     columns = {"mean": spectral.mean, "std": spectral.std, "del": spectral.equivalent_range}

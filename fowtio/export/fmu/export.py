@@ -252,6 +252,7 @@ def export_fmu(
     # These alerts are written into the FMU, for users who receive nothing else.
     substitutes = substitute_alerts(operating_points.model, result.point)
     messages = [alert.message for alert in (*substitutes, *fmu_alerts)]
+    model = model.analysed if isinstance(model, Analysis) else model
     given = model if isinstance(model, Model) else model.model
     provenance = provenance_of(given, operating_points.settings).completed()
     notes = description.notes | {"omitted": list(map(provenance.without_folders, messages))}

@@ -78,7 +78,7 @@ def design_data(
 
     group_data = []
     for group in groups:
-        data = _description(group) | {"solved": [], "omitted": []}
+        data: dict[str, Any] = _description(group) | {"solved": [], "omitted": []}
         for case, position in group.items():
             item = solved.get(case)
             results = next(results for results in parts if case in results.cases)

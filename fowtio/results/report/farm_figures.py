@@ -102,7 +102,14 @@ def _markers(points: Sequence, label: str, **style: Any) -> Curve:
 def _spectra(item: FarmCaseResult) -> Iterator[Drawing]:
     """Yield the spectra of the floaters, and of the tensions that vary most."""
     floaters = [
-        replace(response_curves([result])[0], label=name, natural={})
+        Curves(
+            label=name,
+            omega=result.omega,
+            names=result.statistics.names,
+            units=result.statistics.units,
+            values=result.spectra,
+            case=result.case.name,
+        )
         for name, result in item.floaters.items()
     ]
     charts = {"floaters": spectrum_chart(floaters)}

@@ -171,7 +171,7 @@ def seeds_of(name: str, hours: int) -> range:
 
 def simulated_hours(name: str, study: Study, case: LoadCase, hours: int) -> pd.DataFrame:
     """Return the `pooled_statistics` of records of one hour from `simulate`."""
-    result, records = fowtio.analyse(fowtio.build(study), [case])[0], []
+    result, records = fowtio.analyse(fowtio.build(study), [case])[0].solution, []
     for seed in seeds_of(name, hours):
         series = simulated_series(result, HOUR, OUTPUT_STEP, seed)
         records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
@@ -190,7 +190,7 @@ def score_run(study: Study, case: LoadCase, reference: pd.DataFrame) -> pd.DataF
     The further column `warnings` has the codes of the warnings that name each channel.
     """
     results = fowtio.analyse(fowtio.build(study), [case])
-    scores = score_channels(predicted(results[0]), reference)
+    scores = score_channels(predicted(results[0].solution), reference)
     warnings = concerning(results.alerts, [case.name])
     codes = [
         sorted({a.code for a in warnings if channel in a.channels}) for channel in scores.index

@@ -81,7 +81,7 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
         settings = settings.linear
     try:
         results = run_study(replace(study, settings=settings))
-        solved = {item.case.name: item for item in results.case_results}
+        solved = {item.name: item.solution for item in results.case_results}
         alerts = [(a.states, a.message, a.code) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:
         solved, alerts = {}, [((), str(error), "error")]

@@ -827,13 +827,6 @@ class AeroelasticTurbine(LinearTurbine):
             waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads
         )
 
-    def release(self) -> None:
-        """Free the tables of blade elements, lags and turbulence, which take up to 80 MB."""
-        for name in ("aerodynamic", "_lag", "_turbulent", "_in_steady_wind"):
-            vars(self).pop(name, None)
-        vars(self.state).pop("perturbed_poses", None)
-        forget_grids(self)
-
     def in_turbulence(self, wind: WindState, grid: WindGrid) -> Self:
         """Return the turbine with the same mean state in another turbulent wind."""
         return replace(self, turbulence=wind, grid=grid)

@@ -123,9 +123,6 @@ class LinearTurbine(ABC):
         """
         return {}
 
-    def release(self) -> None:  # noqa: B027 (constant matrices have nothing to free)
-        """Free the large tables that can be computed again."""
-
     @property
     def may_stop(self) -> bool:
         """Whether the torque of an idling rotor changes its sign with the azimuth."""
