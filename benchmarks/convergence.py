@@ -21,7 +21,6 @@ import pandas as pd
 import fowtio
 from fowtio.analysis.frequencies import is_excited
 from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
-from fowtio.results.checks import loads_alerts
 
 VALIDATION = Path(__file__).resolve().parents[1] / "validation"
 LIMITS = pd.Series({"std": 1.5, "DEL": 1.5, "extreme": 3.0})  # per cent

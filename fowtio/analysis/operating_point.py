@@ -16,7 +16,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic, mounted_on_floater, turbine_model
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
-from fowtio.cache import content_key, forget, memory_cached
+from fowtio.cache import content_key, memory_cached
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log
 from fowtio_model.conventions import PLATFORM_DOFS

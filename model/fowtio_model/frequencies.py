@@ -291,11 +291,6 @@ def cached_by_grid[T](method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDA
     return cached
 
 
-def forget_grids(instance: object) -> None:
-    """Free the results that an object keeps for its methods with `cached_by_grid`."""
-    vars(instance).pop(_BY_GRID, None)
-
-
 def midpoints(values: NDArray) -> NDArray:
     """Return the means (n - 1, ...) of adjacent values (n, ...)."""
     return (values[1:] + values[:-1]) / 2

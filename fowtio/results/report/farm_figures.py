@@ -16,7 +16,6 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import tension_names
 from fowtio.results.charts import Curves, spectrum_chart
 from fowtio.results.farm import FarmResults
-from fowtio.results.labelled import response_curves
 from fowtio_model.conventions import turn_about_z
 from fowtio_model.mooring.system import line_profiles
 

@@ -31,7 +31,7 @@ from fowtio_model.environment.rotor_wind import ParkedSensitivity, RotorSensitiv
 from fowtio_model.environment.sea import SeaState
 from fowtio_model.environment.wind import WindState
 from fowtio_model.environment.wind_grid import WindGrid
-from fowtio_model.frequencies import cached_by_grid, forget_grids
+from fowtio_model.frequencies import cached_by_grid
 from fowtio_model.reuse import cached_property
 from fowtio_model.turbine.aeroelastic.aerodynamics import AXIAL, VELOCITY, AerodynamicLoads, Airflow
 from fowtio_model.turbine.aeroelastic.cyclic_pitch import cyclic_flow, cyclic_loads
