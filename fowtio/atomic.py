@@ -99,8 +99,37 @@ def path_inside(folder: str | Path, *names: str | Path) -> Path:
 
 
 def output_folder(given: str | Path | None, name: str) -> Path:
-    """Return the folder that the user gave, or else results/`name`, verified by `path_inside`."""
-    return path_inside(".", "results", safe_name(name)) if given is None else Path(given)
+    """Return the folder that the user gave, or else results/`name`, verified by `path_inside`.
+
+    A command asks for it before it solves anything, because `require_writable` checks it.
+    """
+    folder = path_inside(".", "results", safe_name(name)) if given is None else Path(given)
+    require_writable(folder)
+    return folder
+
+
+def require_writable(folder: str | Path | None) -> None:
+    """Raise OutputError if results cannot be written into a folder, which need not exist yet.
+
+    Nothing is left behind. None stands for no output, and passes.
+    """
+    if folder is None:
+        return
+    # No missing folder is created, for removing it again could disturb a process that needs it too.
+    for place in (Path(folder), *Path(folder).parents):
+        probe = place / f"{_PREFIX}{secrets.token_hex(4)}"
+        try:
+            probe.mkdir()
+        except OSError as error:
+            if isinstance(error, FileNotFoundError) and not os.path.lexists(place):
+                continue
+            obstacle = next((p for p in (place, *place.parents) if p.is_file()), None)
+            reason = f"{obstacle} is a file" if obstacle else f"{place}: {error.strerror}"
+            raise OutputError(
+                f"no results can be written into {folder} ({reason}); name another folder"
+            ) from error
+        _remove_empty([probe])
+        return
 
 
 def work_folder(folder: str | Path, *names: str | Path) -> Path:
@@ -357,7 +386,7 @@ def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
     except BaseException:
         _restore(workspace, folder)
         raise
-    _remove_empty([folder / p.parent for p in outdated if p.parent.parts])
+    _remove_empty(folder / above for path in outdated for above in path.parents[:-1])
 
 
 def _stamp(workspace: Path) -> list[int]:

@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import output_folder, path_inside
+from fowtio.atomic import output_folder, path_inside, require_writable
 from fowtio.cli.options import (
     CASE,
     IMAGES,
@@ -123,6 +123,7 @@ def modes(
     from fowtio.study.building.operating_points import assemble_study
     from fowtio.study.study_file import load
 
+    require_writable(out)
     if tower:
         from fowtio.results.tower import tower_document, tower_report
 

@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import output_folder
+from fowtio.atomic import output_folder, require_writable
 from fowtio.cli.options import (
     CASE,
     FIGURES,
@@ -172,6 +172,7 @@ def tune(
     from fowtio.report.folder import write_document
     from fowtio.results.study_results import build
 
+    require_writable(out or "results")
     tuning = tune_model(
         build(study),
         omega=omega,

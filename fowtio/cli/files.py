@@ -8,6 +8,7 @@ from typing import Annotated, Any
 import typer
 
 from fowtio.alerts import Alert
+from fowtio.atomic import require_writable
 from fowtio.cli.options import examples, in_groups, number_list, option, presented, refuse_options
 from fowtio.report.document import Bullets, Document, Verbatim
 
@@ -151,6 +152,7 @@ def init(
         )
     if deck is None:
         refuse_options(context, "generic_controller", "it needs --deck")
+    require_writable(folder)
     if hull is not None:
         new = new_study(
             hull,

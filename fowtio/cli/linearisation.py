@@ -126,8 +126,9 @@ def mbc(
     from fowtio.openfast.linearisation.report import mbc_document
     from fowtio.report.folder import write_document
 
+    folder = output_folder(out, "mbc")
     document = mbc_document(mbc(files), axis, max_frequency)
-    return write_document(document, output_folder(out, "mbc"), figures=figures, images=images)
+    return write_document(document, folder, figures=figures, images=images)
 
 
 @app.command(

@@ -7,7 +7,7 @@ from typing import Annotated, Any
 
 import typer
 
-from fowtio.atomic import output_folder, path_inside, remove_files
+from fowtio.atomic import output_folder, path_inside, remove_files, require_writable
 from fowtio.cli.options import (
     CASE,
     FIGURES,
@@ -84,6 +84,7 @@ def contour(
     from fowtio.lifetime.contours.study import open_contours
     from fowtio.report.folder import write_document
 
+    require_writable(out)
     contours = open_contours(
         site,
         return_period,

@@ -92,12 +92,13 @@ class Handover:
         if self.study.path.suffix.lower() == ".fst":  # a deck alone, without a study file to edit
             values = {"deck": relative_path(self.study.path, folder), "cases": rows, **self.basis}
             return text_by_schema(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
-        file = EditedFile(STUDY_FILE, self.study.path, folder)
+        file = EditedFile.for_folder(STUDY_FILE, self.study.path, folder)
         for table in REFERENCE_TABLES:  # they name the original load cases
             file.remove(table)
         file.set_values(self.basis)
         comments = "Hours are the weights of the lifetime damage.", *self.obstacles
-        return file.with_table(LOAD_CASES, rows, comments)
+        file.set_table(LOAD_CASES, rows, comments)
+        return file.text()
 
 
 def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | None:

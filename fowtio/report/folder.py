@@ -3,24 +3,21 @@
 from __future__ import annotations
 
 import os
-import re
 import subprocess
-from contextlib import suppress
 from dataclasses import replace
-from html import unescape
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from fowtio.atomic import atomic_folder, path_inside, write_file
+from fowtio.atomic import path_inside, write_file
 from fowtio.errors import OutputError
-from fowtio.formats.file_log import sha256
 from fowtio.progress import log
 from fowtio.report.document import Document
+from fowtio.report.file_list import files_below, files_of_others, results_folder
 from fowtio.report.html import html_pieces, to_html
 from fowtio.report.plot import draw_all
 from fowtio.report.provenance import Provenance
 from fowtio.report.table import Table, columns
-from fowtio.report.used_inputs import USED_INPUTS, InputCopies
+from fowtio.report.used_inputs import USED_INPUTS, InputCopies, bare_study
 from fowtio.report.workbook import Numbers, write_workbook
 from fowtio.resources import installed_program
 
@@ -51,12 +48,13 @@ def write_document(
     fails, the folder remains unchanged. `figures` are drawn into the report. With `images`, or if
     there is no report, they are also written as PNG and SVG files. With `pdf`, the report is also
     printed; if that fails, all other files are written and the reason is the document's `error`.
-    The folder gets the study as it was read, and `with_inputs` all other input files.
+    The folder gets the values of the study, or `with_inputs` all input files as they were read.
     """
     if folder is None:
         return document
     report = Path(folder) / f"{document.name}.html"
-    with atomic_folder(folder, lambda: _earlier_files(report, document.provenance)) as temporary:
+    workbook = f"{document.workbook or document.name}.xlsx"
+    with results_folder(Path(folder), document.name, document.provenance, workbook) as temporary:
         pictures = {}
         if figures or images:
             as_files = images or document.cover is None
@@ -76,36 +74,39 @@ def write_document(
             write(path_inside(temporary, name))
         if document.sheets:
             log.info("writing the workbook")
-            _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
+            _write_sheets(document, temporary / workbook)
 
         if document.cover is not None:
             log.info("writing the report")
-            if pdf:  # first, so that the report lists the PDF and the next run removes it
+            if pdf:
                 try:
                     _print_pdf(
-                        to_html(document, pictures, files={}), temporary / f"{report.stem}.pdf"
+                        to_html(document, pictures, files=()), temporary / f"{report.stem}.pdf"
                     )
                 except OutputError as error:
                     remedy = f"All other files are written; print {report} from a browser."
                     document = replace(document, error=OutputError(f"{error}. {remedy}"))
-            digests = {name: sha256(temporary / name) for name in _contents(temporary)}
-            write_file(temporary / report.name, html_pieces(document, pictures, digests))
-        written_files = [report.parent / name for name in _contents(temporary)]
+            page = html_pieces(document, pictures, files_below(temporary))
+            write_file(temporary / report.name, page)
+        written_files = [report.parent / name for name in files_below(temporary)]
     return replace(document, files=[*written_files, *document.files])
 
 
 def _write_study(provenance: Provenance, temporary: Path, report: Path) -> None:
-    """Write the study as it was read, if the first input is one, into the new files of a report."""
+    """Write the values of the study, if the first input is one, into the new files of a report."""
     study = next(iter(provenance.files), None)
     if study is None or study.content is None:
         return
+    text = bare_study(study.path, study.content, provenance).encode()
     name = Path(USED_INPUTS, study.path.name)
+    present = report.parent / name
+    if present.resolve() == study.path.resolve():  # the run reads the copy of an earlier one
+        return
     # Another report in the folder may have been made from an earlier state of the study.
-    present, others = report.parent / name, set(report.parent.glob("*.html")) - {report}
-    differs = present.is_file() and sha256(present) != study.sha256
-    if differs and any(present in _earlier_files(other, Provenance()) for other in others):
+    is_shared = name.as_posix() in files_of_others(report.parent, report.stem)
+    if is_shared and present.read_bytes() != text:
         name = name.with_stem(f"{name.stem}_{report.stem}")
-    write_file(path_inside(temporary, name), study.content)
+    write_file(path_inside(temporary, name), text)
 
 
 def _print_pdf(page: str, target: Path) -> None:
@@ -134,10 +135,6 @@ def _print_pdf(page: str, target: Path) -> None:
             write_file(target, printed.read_bytes())
         except (OSError, subprocess.SubprocessError) as error:
             raise OutputError(f"{browser} did not print the PDF") from error
-
-
-def _contents(folder: Path) -> list[str]:
-    return [p.relative_to(folder).as_posix() for p in sorted(folder.rglob("*")) if p.is_file()]
 
 
 def _write_sheets(document: Document, path: Path) -> None:
@@ -173,25 +170,3 @@ def _provenance_tables(provenance: Provenance) -> list[Table]:
         provenance.file_table(),
     )
     return [table for table in tables if table is not None]
-
-
-def _earlier_files(report: Path, provenance: Provenance) -> list[Path]:
-    """Return a report and the unchanged files that were written with it, unless they are inputs.
-
-    The report's HTML head lists them as "digest name|digest name". The SHA-256 must match, so a
-    report from a stranger cannot have a file deleted whose contents the stranger does not know.
-    """
-    if not report.is_file():
-        return []
-    text = report.read_text(encoding="utf-8", errors="replace")
-    listing = re.search(r'<meta name="files" content="([^"]*)">', text)
-    files = [report]
-    inputs = {path.resolve() for path in (*provenance.log.paths, *provenance.log.named)}
-    entries = unescape(listing[1]).split("|") if listing else []
-    for entry in entries:
-        digest, _, name = entry.partition(" ")
-        with suppress(OutputError, OSError):
-            file = path_inside(report.parent, name)
-            if file.is_file() and file.resolve() not in inputs and sha256(file) == digest:
-                files.append(file)
-    return files

@@ -50,15 +50,15 @@ _FOR_ANALYST = "Notes for the analyst (not printed)"
 _MAP_COLUMNS = 18  # of a heat map, which fill a printed page; more continue below
 
 
-def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[str, str]) -> str:
+def to_html(document: Document, pictures: Mapping[str, Picture], files: Sequence[str]) -> str:
     """Return the `html_pieces` of a report as one text."""
     return "".join(html_pieces(document, pictures, files))
 
 
 def html_pieces(
-    document: Document, pictures: Mapping[str, Picture], files: Mapping[str, str]
+    document: Document, pictures: Mapping[str, Picture], files: Sequence[str]
 ) -> Iterator[str]:
-    """Return the report; `files` are the relative paths and SHA-256 of the files beside it.
+    """Return the report; `files` are the relative paths of the files beside it.
 
     Figures and tables are numbered. The first page shows verdicts, alerts and tables, and a later
     section has the notes. In a report for a client, the remedies of the alerts move there too.
@@ -120,7 +120,6 @@ def html_pieces(
         sections=sections,
         downloads={f: _DATA[Path(f).suffix] for f in files if Path(f).suffix in _DATA},
         explorer=EXPLORER if EXPLORER in files else "",
-        files="|".join(f"{digest} {name}" for name, digest in files.items()),
     )
     return map(document.provenance.without_folders, pieces)
 

@@ -12,17 +12,27 @@ from pathlib import Path
 from fowtio.atomic import path_inside, write_file
 from fowtio.formats.file_log import LoggedFile
 from fowtio.formats.openfast.native import LIBRARY_SUFFIXES
+from fowtio.formats.text import decoded, split_lines
 from fowtio.progress import log
 from fowtio.report.provenance import Provenance
 from fowtio.resources import case_folder
+from fowtio.study.schemas.writing import EditedFile
+from fowtio.study.study_file import STUDY_FILE
 from fowtio_model.reuse import cached_property
 
 USED_INPUTS = "used_inputs"
 # A study is refused if a file that it names is missing, even if the command does not read that.
-_STAND_IN = b"fowtio did not copy this file with the results. Replace this text by the file.\n"
+STAND_IN = b"fowtio did not copy this file with the results. Replace this text by the file.\n"
 _ABSOLUTE_PATH = re.compile(
     rb"""(?<=["'|;])(?:[A-Za-z]:)?[/\\][^"'|;\r\n]+|(?<![^\s@])(?:[A-Za-z]:)?[/\\][^\s"'|;]+"""
 )
+
+
+def bare_study(path: Path, content: bytes, provenance: Provenance) -> str:
+    """Return a study without its comments, and with its files named as the report names them."""
+    file = EditedFile(STUDY_FILE, path, split_lines(decoded(content)))
+    file.rename_paths(provenance.name_of)
+    return provenance.without_folders(file.text())
 
 
 @dataclass(frozen=True, eq=False)
@@ -44,7 +54,7 @@ class InputCopies:
 
     def write(self, folder: Path) -> list[str]:
         """Write the copies into a folder of results, and return a sentence on each changed file."""
-        contents = dict.fromkeys(map(self.place, self._named), _STAND_IN)
+        contents = dict.fromkeys(map(self.place, self._named), STAND_IN)
         problems = []
         for file in self._files:
             name, content = self.provenance.name_of(file.path), _as_read(file)
@@ -53,7 +63,7 @@ class InputCopies:
             elif file.path.resolve() in self.provenance.log.doubtful:
                 log.warning(f"{name} is not copied, because it may be no input of a turbine.")
                 content = None
-            copy = _STAND_IN if content is None else self._with_relative_paths(content, file.path)
+            copy = STAND_IN if content is None else self._with_relative_paths(content, file.path)
             contents[self.place(file.path)] = copy
         for place, content in contents.items():
             write_file(path_inside(folder, place), content)

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import FAIL, INCONCLUSIVE, notes_of, with_count
-from fowtio.atomic import slug, unused_name
+from fowtio.atomic import copy_path, slug, unused_name
 from fowtio.formats.csv_file import write_csv
 from fowtio.lazy import pd
 from fowtio.progress import RESULT, log
@@ -110,6 +110,9 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     of_fitted = [headline(study, CALIBRATION)] if fitted else []
     groups = group_table(study.groups)
     deck = f", OpenFAST deck {source.deck.path.name}" if source.deck else ""
+    # As one of the results, the study of the records is removed with them.
+    path = source.study.path
+    written_study = {path.name: partial(copy_path, path)} if study.inferred else {}
     return Document(
         name="validation",
         title=_title(study, source.study),
@@ -145,10 +148,9 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
         closing=[f"To change the conditions, edit {source.study.path} and validate that study."]
         if study.inferred
         else (),
-        files=[source.study.path] if study.inferred else (),
         drawings=partial(_drawings, study),
         sheets=_sheets(study, cases),
-        attachments=_spectra_files(study),
+        attachments=_spectra_files(study) | written_study,
         data=_data(study),
         passed=study.passed if strict else study.verdict != FAIL,
     )

@@ -10,6 +10,7 @@ from typing import Any, overload
 
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
+from fowtio.atomic import require_writable
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.file_log import logged_command
 from fowtio.formats.series.read import SeriesSource
@@ -121,6 +122,7 @@ def validate(
     if series is not None:
         raise TypeError("series replaces the files of one Reference; pass that as records")
 
+    require_writable(folder)
     study, changed = _study_of(model)
     options: dict[str, Any] = {"quadratic_drag": quadratic_drag, "causes": causes, "jobs": jobs}
     if records is None:

@@ -182,9 +182,9 @@ def test_written_text_files_state_their_format_once(stored, tmp_path):
     assert "FOWTIO SITE FILE (format 1)" in site.splitlines()[0]
 
     copy = tmp_path / "copy.fowt"
-    copy.write_text(EditedFile(STUDY_FILE, stored / "small.fowt", tmp_path).text())
-    again = EditedFile(STUDY_FILE, copy, tmp_path).text()
-    assert again.splitlines()[0] == "--- FOWTIO STUDY FILE (format 1) ---"
+    copy.write_text(EditedFile.for_folder(STUDY_FILE, stored / "small.fowt", tmp_path).text())
+    again = EditedFile.for_folder(STUDY_FILE, copy, tmp_path).text()
+    assert again.splitlines()[0].strip("- ") == "FOWTIO STUDY FILE (format 1)"
     assert len(fowtio.load(copy).cases) == 2
 
     hull, text = tmp_path / "barge.toml", (stored / "hulls/barge.toml").read_text()

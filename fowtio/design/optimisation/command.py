@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.atomic import atomic_folder, copy_path, output_folder, path_inside, safe_name
+from fowtio.atomic import copy_path, output_folder, path_inside, safe_name
 from fowtio.design.optimisation.file import OptimisationStudy, load_optimisation
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.results import OptimisationResult
@@ -22,6 +22,7 @@ from fowtio.lifetime.verdict.report import fatigue_document
 from fowtio.parallel import workers
 from fowtio.progress import RESULT, log, silenced
 from fowtio.report.document import Document, Rows, Verbatim
+from fowtio.report.file_list import results_folder
 from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
 
@@ -94,21 +95,25 @@ def _write_results(
     in_use: list[str] = []
     with _noting_file_in_use(in_use):
         files += write(document, folder).files
-    for name, stage in result.stages.items():
-        if result.unfinished and not stage.passes:
-            continue
-        log.info(f"writing the design of stage {name}")
-        target = path_inside(folder, "designs", safe_name(name))
-        with _noting_file_in_use(in_use):
+    # The designs are replaced together, so that none of an earlier search remains.
+    target = path_inside(folder, "designs")
+    with _noting_file_in_use(in_use), results_folder(target, "designs") as temporary:
+        for name, stage in result.stages.items():
+            if result.unfinished and not stage.passes:
+                continue
+            log.info(f"writing the design of stage {name}")
+            place = path_inside(temporary, safe_name(name))
             if verified := stage.verification:
-                with atomic_folder(target) as temporary:
-                    copy_path(verified.study.path.parent, temporary)
-                designs[name] = target / verified.study.path.name
-                files += write(_loads_document(verified), path_inside(target, "loads")).files
-            elif stage.optimum is not None:  # a stage with several objectives has none
-                designs[name] = result.model.export(name, stage.optimum, target)
-            if fmu and name in designs:
-                _export_fmu(designs[name])
+                path = copy_path(verified.study.path.parent, place) / verified.study.path.name
+                loads = write(_loads_document(verified), place / "loads")
+                files += [target / file.relative_to(temporary) for file in loads.files]
+            elif stage.optimum is not None:
+                path = result.model.export(name, stage.optimum, place)
+            else:  # a stage with several objectives has no optimum
+                continue
+            designs[name] = target / path.relative_to(temporary)
+            if fmu:
+                _export_fmu(path)
     if in_use:
         raise FileInUseError("\n".join(in_use))
     study = result.study

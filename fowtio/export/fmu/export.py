@@ -15,7 +15,7 @@ import numpy as np
 from fowtio.alerts import Alert, by_severity, concerning
 from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points, assemble_model
 from fowtio.analysis.model import Model
-from fowtio.atomic import atomic_folder, path_inside
+from fowtio.atomic import atomic_folder, path_inside, require_writable
 from fowtio.errors import ModelError
 from fowtio.export.fmu.archive import add_accuracy, write_fmu
 from fowtio.export.fmu.blade_pitch import PITCH_OFFSETS
@@ -216,6 +216,7 @@ def export_fmu(
     if check:
         need_fmpy()
 
+    require_writable(_target(Path(path), "model").parent)
     operating_points = _operating_points(model, moving_base="motion" in (inputs or ()))
     source = operating_points.model.source
     path = _target(Path(path), source.study.path.stem if source else "model")

@@ -59,24 +59,41 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
     if is_value and name.lower() in schema.items():
         contents.problem("", f"the second line is the title; put one above {name}", 2)
 
+    entries, tables = written_values(schema, lines, contents)
+    contents.store(schema, entries)
+    for name, table in schema.items().items():
+        if isinstance(table, TableSchema) and name in tables:
+            tables[name].store(table, contents)
+    return contents
+
+
+def written_values(
+    schema: Schema, lines: Sequence[str], contents: Contents
+) -> tuple[dict[str, tuple[int, str | None]], dict[str, NamedColumns]]:
+    """Return the entries and the tables of a file as texts, by their names in lower case.
+
+    An entry is its line and its value, in the unit of its kind; that of a table is the stated
+    number of rows. Each column has its unit. So these texts no longer depend on any comment.
+    Problems are noted in the `contents`, and no other file is opened.
+    """
     found = scan(schema, lines, contents)
     first_input = min((given.line for given in found.values()), default=3)
     preamble = [m for line in range(2, first_input) for m in mentions(line, lines[line - 1])]
-    entries = {}
+    entries, tables = {}, {}
     for name, given in found.items():
         entries[name] = given.line, given.written
         if isinstance(given.item, Value):
             texts = _mentions(schema, given, lines, preamble)
             entries[name] = given.line, _entry_text(given, lines[given.line - 1], texts, contents)
-    contents.store(schema, entries)
     for name, table in schema.items().items():
         if isinstance(table, TableSchema):
             given = found.get(name) or Given(table, 0, None, set())
             _check_length(table, given, contents)
             if given.rows:
                 texts = _mentions(schema, given, lines, preamble)
-                _read_table(table, given, lines, texts, contents)
-    return contents
+                if columns := _table_columns(table, given, lines, texts, contents):
+                    tables[name] = columns
+    return entries, tables
 
 
 def _mentions(
@@ -101,7 +118,7 @@ def _mentions(
         named = [item for item in schema.items().values() if names(item, mention)]
         return not named or given.item in named
 
-    # These texts only cast doubt on a value without a unit. The preamble passes into the studies
+    # These texts only cast doubt on a value without a unit. The title passes into the studies
     # that fowtio derives from this one, and a comment below may belong to what follows.
     distant = [m for m in (*preamble, *own) if m not in own or m.line > given.last_line]
     # A unit behind the last heading may be meant for all.
@@ -151,22 +168,22 @@ def _check_length(table: TableSchema, given: Given, contents: Contents) -> None:
     """Note a problem if a table has too few rows, or not the number that is stated above it."""
     size = Value(table.name, table.key, number_kind(whole=True, minimum=0), default=None)
     count = contents.read(size, table.key, given.line, given.written or None)
-    words = f"table {table.title} has {len(given.rows)} rows"
+    words, line = f"table {table.title} has {len(given.rows)} rows", given.line
     if count not in (None, len(given.rows)):
         advice = "that line is optional and can be deleted"
-        contents.problem(table.key, f"{words}, but {table.name} is {count}; {advice}")
+        contents.problem(table.key, f"{words}, but {table.name} is {count}; {advice}", line)
     elif len(given.rows) < table.minimum:
-        contents.problem(table.key, f"{words}, expected {table.minimum} or more")
+        contents.problem(table.key, f"{words}, expected {table.minimum} or more", line)
 
 
-def _read_table(
+def _table_columns(
     schema: TableSchema,
     given: Given,
     lines: Sequence[str],
     texts: Sequence[Mention],
     contents: Contents,
-) -> None:
-    """Add the rows of a table to the contents, or note its problems."""
+) -> NamedColumns | None:
+    """Return the cells and units of a table, and note its problems; None if it is unreadable."""
     # The reader of tables gets a sheet that has nothing else.
     own = [""] * given.last_line
     for line in given.head:
@@ -184,7 +201,7 @@ def _read_table(
         _refuse_doubtful_rows(schema, columns, texts)
     except FormatError as error:
         contents.problem(schema.key, error.text, error.line)
-        return
+        return None
     for doubt in columns.doubts:
         log.warning(f"{contents.path}, line {given.head[0]}: {doubt}.")
 
@@ -196,7 +213,7 @@ def _read_table(
             if 0 < max(values, default=0.0) < 1:
                 words = f"{name} may be a fraction or in per cent; write (fraction) or (%) for (-)"
                 contents.problem(schema.key, words, layout.start)
-    columns.store(schema, contents)
+    return columns
 
 
 def _refuse_doubtful_rows(

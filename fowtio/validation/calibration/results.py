@@ -211,10 +211,10 @@ class Calibration:
     def study_text(self, folder: Path) -> str:
         """Return the text of the calibrated study file, with paths that are valid from `folder`.
 
-        It is the original file with the new Use of each case and a new table COEFFICIENTS.
+        It has the original values, the new Use of each case and a new table COEFFICIENTS.
         """
-        file = EditedFile(STUDY_FILE, self.study.path, folder)
-        for table, rows in (("NRef", self.study.references), ("NDecay", self.study.decays)):
+        file = EditedFile.for_folder(STUDY_FILE, self.study.path, folder)
+        for table, rows in (("references", self.study.references), ("decays", self.study.decays)):
             file.set_column(table, "Use", {row.line: row.use for row in rows if row.line})
         cases = "; ".join(case.title for case in self.fitted_cases)
         comments = [f"Fitted to {cases}. Fit: {self.verdict}. 95 % intervals:"] + [
@@ -222,7 +222,8 @@ class Calibration:
             for c in self.coefficients
         ]
         values = [asdict(row) for row in self.study.parts.coefficients]
-        return file.with_table(COEFFICIENTS, values, comments)
+        file.set_table(COEFFICIENTS, values, comments)
+        return file.text()
 
     def write_study(self, path: str | Path) -> Path:
         """Write a copy of the study file with the coefficients and the marked calibration cases.

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_folder
 from fowtio.formats.csv_file import write_csv
 from fowtio.lazy import pd
 from fowtio.report.chart import (
@@ -23,6 +22,7 @@ from fowtio.report.chart import (
 )
 from fowtio.report.document import Document
 from fowtio.report.drawing import Drawing
+from fowtio.report.file_list import results_folder
 from fowtio.report.plot import save
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
@@ -54,9 +54,7 @@ def write_simulation(
     units = zip(simulation.names, simulation.units, strict=True)
     headings = ["time [s]", *(f"{name} [{unit}]" for name, unit in units)]
     series = pd.DataFrame(np.column_stack([simulation.time, simulation.values]), columns=headings)
-    # An earlier run may have left these files; they are removed unless they are written again.
-    optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
-    with atomic_folder(folder, outdated=lambda: optional) as temporary:
+    with results_folder(folder, "series") as temporary:
         write_csv(series, temporary / "series.csv", digits=9)
         if simulation.matches:
             write_csv(_match_frame(simulation.matches), temporary / "comparison.csv", digits=6)

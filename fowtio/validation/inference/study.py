@@ -22,6 +22,7 @@ from fowtio.formats.openfast.output import primary_file
 from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.text import find_paths
 from fowtio.progress import ProgressBar, log
+from fowtio.report.file_list import listed_files
 from fowtio.study import load_cases
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
@@ -379,7 +380,7 @@ def _study_text(original: Study, values: dict[str, Any], folder: Path) -> str:
         values["deck"] = relative_path(original.path, folder)
         return text_by_schema(STUDY_FILE, original.title, values)
     # Replace the load cases and references of the original file, but keep its table CHANNELS.
-    file = EditedFile(STUDY_FILE, original.path, folder)
+    file = EditedFile.for_folder(STUDY_FILE, original.path, folder)
     for item in (load_cases.LOAD_CASES, *load_cases.NOISE_BAND, *REFERENCE_TABLES):
         if item.key != "channels":
             file.remove(item)
@@ -474,8 +475,12 @@ def _file_list(files: Sequence[Path], folder: Path) -> tuple[Path, ...]:
 
 
 def _write_beside_edits(folder: Path, stem: str, text: str) -> Path:
-    """Write a study file. One with another text may have been edited, so it keeps its name."""
+    """Write a study file, under another name if the user may have edited the present one."""
     names = (f"{stem}_{number}.fowt" if number > 1 else f"{stem}.fowt" for number in count(1))
-    paths = (path_inside(folder, name) for name in names)
-    free = (p for p in paths if not p.exists() or p.read_text("utf-8", "replace") == text)
-    return write_file(next(free), text)
+    unedited = listed_files(folder, "validation")
+
+    def is_free(path: Path) -> bool:
+        is_own = path.name in unedited or not path.exists()
+        return is_own or path.read_text("utf-8", "replace") == text
+
+    return write_file(next(filter(is_free, (path_inside(folder, name) for name in names))), text)

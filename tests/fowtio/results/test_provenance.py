@@ -52,7 +52,6 @@ def study(oc4_folder, tmp_path):
 
 def test_files_that_change_after_reading_keep_the_checksums_of_what_was_read(study, tmp_path):
     mooring = study.parents[1] / "the deck" / "MAP.dat"
-    text = study.read_bytes()
     used = {"a.fowt": digest(study), "../the deck/MAP.dat": digest(mooring)}
     results = fowtio.analyse(fowtio.build(study).with_value("PtfmMass", 13.5e6))
     study.unlink()
@@ -75,7 +74,12 @@ def test_files_that_change_after_reading_keep_the_checksums_of_what_was_read(stu
     ):
         assert all(value in shown for value in (*used.values(), "13500000"))
         assert str(tmp_path) not in shown
-    assert [file.read_bytes() for file in (out / "used_inputs").iterdir()] == [text]
+    (copy,) = (out / "used_inputs").iterdir()
+    again = fowtio.load(copy.rename(study))
+    assert (again.deck.resolve(), again.cases[0].sea) == (
+        mooring.with_name("oc4.fst"),
+        results.cases[0].sea,
+    )
 
 
 def test_a_moved_folder_repeats_run_without_the_original_files(study, tmp_path, cli, monkeypatch):
@@ -134,7 +138,7 @@ def test_a_second_report_in_the_folder_keeps_the_study_of_the_first(study, tmp_p
     study.write_bytes(first.replace(b"sea 3 9", b"sea 4 9"))
     assert cli("modes", study, "-o", tmp_path / "out").code == 0
     copies = sorted((tmp_path / "out" / "used_inputs").iterdir())
-    assert [path.read_bytes() for path in copies] == [first, study.read_bytes()]
+    assert [fowtio.load(path.replace(study)).cases[0].wave_height for path in copies] == [3, 4]
 
 
 @pytest.mark.extended

@@ -299,8 +299,8 @@ def test_a_variant_has_the_unit_of_its_input(tmp_path):
 def test_an_edited_study_keeps_the_rows_below_a_subheading(tmp_path):
     table = "Name X Y Z\n     (ft) (ft) (ft)\na 1 2 3\n--- top ---\nName X Y Z\nb 4 5 6"
     (tmp_path / "a.fowt").write_text(f"{HEAD}{table}\nEND\n")
-    file = EditedFile(STUDY_FILE, tmp_path / "a.fowt", tmp_path)
-    file.set_column("NPoints", "Part", {5: "hull", 8: "tower"})
+    file = EditedFile.for_folder(STUDY_FILE, tmp_path / "a.fowt", tmp_path)
+    file.set_column("points", "Part", {5: "hull", 8: "tower"})
     (tmp_path / "b.fowt").write_text(file.text())
     rows = read_by_schema(STUDY_FILE, tmp_path / "b.fowt")["points"]
     assert [(row["z"], row["part"]) for row in rows] == [(0.9144, "hull"), (1.8288, "tower")]

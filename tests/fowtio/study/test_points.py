@@ -26,7 +26,7 @@ def test_rows_become_points_and_survive_a_copy(tmp_path):
     expected = (fowtio.Point("crane", (20, -15, 25)), fowtio.Point("Deck", (0, 3, 50), "tower"))
     assert fowtio.load(path).options.extras.points == expected
 
-    copy = EditedFile(STUDY_FILE, path, tmp_path)
+    copy = EditedFile.for_folder(STUDY_FILE, path, tmp_path)
     copy.set_values({"duration": 600.0})
     path.write_text(copy.text())
     assert fowtio.load(path).options.extras.points == expected

@@ -134,9 +134,10 @@ def test_wrong_input(study, text, arguments, message):
 
 def test_a_copied_study_names_the_same_files(oc4, tmp_path):
     old, path = oc4.model.source.study, tmp_path / "copy.fowt"
-    file = EditedFile(STUDY_FILE, old.path, tmp_path)
-    file.set_column("NRef", "Use", {r.line: "calibration" for r in old.references})
-    path.write_text(file.with_table(COEFFICIENTS, [{"kind": "Cd"}], ["a comment"]))
+    file = EditedFile.for_folder(STUDY_FILE, old.path, tmp_path)
+    file.set_column("references", "Use", {r.line: "calibration" for r in old.references})
+    file.set_table(COEFFICIENTS, [{"kind": "Cd"}], ["a comment"])
+    path.write_text(file.text())
     new = fowtio.load(path)
     for table in ("linearisations", "references", "decays"):
         a, b = ([f.resolve() for r in getattr(s, table) for f in r.files] for s in (old, new))
