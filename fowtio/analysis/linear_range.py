@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING_EFFECT
 from fowtio.analysis.results import LoadCaseResult, Nonlinearity
+from fowtio_model.catalogue import is_horizontal_motion
 from fowtio_model.loads.line_tension import shape_effects
 from fowtio_model.loads.non_gaussian import channel_shape
 from fowtio_model.loads.resultants import COMPONENTS, HEEL, OFFSET
@@ -61,9 +62,9 @@ def _largest_magnitude(result: LoadCaseResult, vector: str) -> float:
 
 
 def _of_moorings(result: LoadCaseResult) -> tuple[str, ...]:
-    """Return the tensions and the horizontal offsets among the channels."""
+    """Return the tensions and the horizontal motions of platform and points."""
     names = result.all_statistics.names
-    follows_lines = is_tension(names) | np.isin(names, [OFFSET, *COMPONENTS[OFFSET]])
+    follows_lines = is_tension(names) | list(map(is_horizontal_motion, names))
     return tuple(compress(names, follows_lines))
 
 

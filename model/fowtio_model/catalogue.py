@@ -595,6 +595,16 @@ def located_at(names: Iterable[str], *locations: Location) -> list[str]:
     return [name for name in names if definition(name).location in locations]
 
 
+def is_horizontal_motion(name: str) -> bool:
+    """Return whether a channel is a translation of the platform or of a point along x or y.
+
+    That may be a displacement, a velocity or an acceleration, or the resultant offset.
+    """
+    if found := _AT_POINT.fullmatch(name):
+        return found[2] in ("x", "y")
+    return name in ("PtfmSurge", "PtfmSway", "PtfmOffset", "PtfmTAxi", "PtfmTAyi")
+
+
 def point_channels(point: str) -> tuple[tuple[str, ...], ...]:
     """Return the channels of a point: displacements, velocities, accelerations and elevation."""
     motions = (tuple(f"{motion}{axis}i@{point}" for axis in "xyz") for motion in _POINT_MOTIONS)

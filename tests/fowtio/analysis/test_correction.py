@@ -9,12 +9,13 @@ import pytest
 
 import fowtio
 from fowtio.analysis import correction
-from fowtio.analysis.linear_range import TAUT, nonlinearities
+from fowtio.analysis.linear_range import TAUT, _of_moorings, nonlinearities
 from fowtio.cache import without_reuse
 from fowtio.errors import ModelError
 from fowtio.results import tables
 from fowtio.results.report.run import run_document
 from fowtio.study.design_physics import with_mooring_physics
+from fowtio_model.catalogue import point_channels
 from fowtio_model.loads.resultants import OFFSET
 from validation.tools.scorecard.paired import hours_of_openfast
 
@@ -81,6 +82,14 @@ def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
     expected = 11.0 if hours else taut[0].largest["T_a[1]"]
     assert result.largest["T_a[1]"] == pytest.approx(expected)
     assert result.largest["TwrBsMyt"] == taut[0].largest["TwrBsMyt"]
+
+
+def test_a_point_is_corrected_in_the_directions_in_which_the_platform_is():
+    platform = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmTAxi", "PtfmTAyi", "PtfmTAzi")
+    displacement, velocity, acceleration, elevation = point_channels("o")
+    names = (*platform, *displacement, *acceleration, *velocity, *elevation)
+    chosen = _of_moorings(SimpleNamespace(all_statistics=SimpleNamespace(names=names)))
+    assert [name in chosen for name in names] == [True, True, False] * 5 + [False]
 
 
 def sines_by_azimuth(result, given):
