@@ -25,9 +25,9 @@ _SAME_CENTRE = 0.02  # of the size of the frame
 
 
 def study_hull(
-    study: Study, modules: Modules, structure: TurbineStructure
-) -> tuple[ElasticHull | None, list[str | Alert]]:
-    """Return the elastic hull in the water, or None for a rigid one; with notes.
+    study: Study, modules: Modules, structure: TurbineStructure, notes: list[str | Alert]
+) -> ElasticHull | None:
+    """Return the elastic hull in the water, or None for a rigid one, and add `notes`.
 
     Raises
     ------
@@ -41,7 +41,9 @@ def study_hull(
     if not mode_count:
         if study.options.member_loads:
             raise _error(study, "MemberLoads needs an elastic hull; set HullModes to 15")
-        return None, ["the hull is rigid (HullModes 0)"] if hull and hull.modes else []
+        if hull and hull.modes:
+            notes.append("the hull is rigid (HullModes 0)")
+        return None
     if mode_count < FEWEST_MODES:
         raise _error(study, f"HullModes is {mode_count}; expected 0, or {FEWEST_MODES} or more")
 
@@ -57,7 +59,8 @@ def study_hull(
     except ValueError as error:
         text = f"The hull is rigid, because its frame cannot be solved: {error}."
         remedy = "Replace springs by beams, give free joints a JointStiff, or set HullModes to 0."
-        return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
+        notes.append(Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy))
+        return None
 
     if modules.hull and not study.hydro:
         hull = _with_potential_bodies(hull, nodes, study, modules)
@@ -69,10 +72,9 @@ def study_hull(
         hull = replace(hull, tower=beams)
         loads += base_moments(beams[-1])
     hull = replace(hull, modes=mode_count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
-    return hull, [
-        *_distribution_notes(hull, modules),
-        *_mass_centre_alerts(hull, structure.platform),
-    ]
+    notes += _distribution_notes(hull, modules)
+    notes += _mass_centre_alerts(hull, structure.platform)
+    return hull
 
 
 def _with_potential_bodies(
@@ -142,15 +144,15 @@ def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
         raise _error(study, f"HullModes cannot be used with {study.hull}: {error}") from None
 
 
-def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Alert]]:
-    """Return the model with the designed hull and the tower of a study, and a note on the tower."""
+def with_study_tower(model: Model, study: Study, notes: list[str | Alert]) -> Model:
+    """Return the model with the designed hull and the tower of a study, and add `notes`."""
     if study.reballast and study.hull:
         hull = read_study_hull(study.hull, model.structure).hull
         if hull is None:
             raise _error(study, f"Reballast needs a hull with tanks, but {study.hull} is a mesh")
         model = replace(model, designed_hull=hull)
     if study.parts.tower is None:
-        return model, []
+        return model
     if (study.deck or study.parts.subdyn) and model.tower.is_upper_part:
         raise _error(study, "table TOWER needs a deck with the whole tower in ElastoDyn")
     try:
@@ -158,12 +160,12 @@ def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Aler
     except ModelError as error:
         raise _error(study, f"table TOWER: {error}") from None
     ballast = "the ballast makes up for it" if model.designed_hull else "the ballast is unchanged"
-    note = (
+    notes.append(
         f"table TOWER gives a tower of {changed.tower.mass / 1e3:.0f} t in place of"
         f" {model.tower.mass / 1e3:.0f} t, and a hub height of"
         f" {changed.structure.hub_height:.1f} m; {ballast}"
     )
-    return changed, [note]
+    return changed
 
 
 def _distribution_notes(hull: ElasticHull, modules: Modules) -> list[str | Alert]:

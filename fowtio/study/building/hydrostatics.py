@@ -38,9 +38,9 @@ _UPRIGHT = 0.003  # of the length scale; this lever between weight and buoyancy 
 
 
 def counted_once(
-    model: Model, study: Study, modules: Modules, members: Members
-) -> tuple[Model, list[Alert]]:
-    """Return a model that counts no term of its hydrodynamic file twice, with alerts.
+    model: Model, study: Study, modules: Modules, members: Members, notes: list[str | Alert]
+) -> Model:
+    """Return a model that counts no term of its hydrodynamic file twice, and add `notes`.
 
     Weight and mooring springs are removed from the hydrostatic stiffness. Additional matrices of
     the file are used unless the study has its own. An unknown centre of buoyancy is completed.
@@ -57,7 +57,8 @@ def counted_once(
         stiffness_alerts += reference_point_alerts(model, study, modules, estimates)
     model, centre_alerts = _with_centre_of_buoyancy(model, study)
     model, additional_alerts = _with_additional(model, study)
-    return model, [*stiffness_alerts, *centre_alerts, *additional_alerts]
+    notes += (*stiffness_alerts, *centre_alerts, *additional_alerts)
+    return model
 
 
 def _with_centre_of_buoyancy(model: Model, study: Study) -> tuple[Model, list[Alert]]:
@@ -120,8 +121,10 @@ def _inferred_centre_alerts(model: Model, centre: np.ndarray) -> list[Alert]:
     return [Alert(severity=severity, code="centre_of_buoyancy", message=text, remedy=remedy)]
 
 
-def ballast_counted_once(model: Model, study: Study, modules: Modules) -> tuple[Model, list[Alert]]:
-    """Return a model that does not count the ballast of an old deck twice, with an alert.
+def ballast_counted_once(
+    model: Model, study: Study, modules: Modules, notes: list[str | Alert]
+) -> Model:
+    """Return a model that does not count the ballast of an old deck twice; add an alert to `notes`.
 
     Before OpenFAST 2.6, the restoring moment of ballast had to be in AddCLin, whereas the model has
     the ballast as a mass. If the study's AddCLin reaches that moment in both roll and pitch, it is
@@ -131,7 +134,7 @@ def ballast_counted_once(model: Model, study: Study, modules: Modules) -> tuple[
     ballast = modules.hydrodyn.ballast_stiffness if modules.hydrodyn else None
     stated = study.parts.stiffness
     if ballast is None or stated is None or not (ballast[4, 4] and np.diag(stated)[3:5].any()):
-        return model, []
+        return model
     moment = ballast[4, 4]
     shares = np.diag(stated)[3:5] / moment  # of the ballast's moment, in roll and pitch
     includes_ballast = shares.min() > 1 - _SAME_BALLAST
@@ -149,7 +152,8 @@ def ballast_counted_once(model: Model, study: Study, modules: Modules) -> tuple[
         f" AddCLin, here {moment / 1e6:.4g} MN m/rad. The study's matrix is taken {reading}.",
         remedy="To avoid the doubt, change AddCLin in HydroDyn's file instead.",
     )
-    return model, [alert]
+    notes.append(alert)
+    return model
 
 
 def _buoyancy_alone(

@@ -231,16 +231,19 @@ def _read(study: Study) -> Model:
     model_fields |= _of_deck(deck) if deck else _of_single_files(study, turbine)
     members = study_members(study, modules)
     model_fields["drag"] = drag_members(members, modules.density)
-    model_fields["hull"], hull_notes = study_hull(study, modules, turbine.structure)
-    hull_notes += tower_alerts(modules, model_fields["hull"], turbine.structure.tower)
+    # The steps add their notes to these lists. Those on hydrostatics and load cases are shown first.
+    first_notes: list[str | Alert] = []
+    notes: list[str | Alert] = []
+    model_fields["hull"] = study_hull(study, modules, turbine.structure, notes)
+    notes += tower_alerts(modules, model_fields["hull"], turbine.structure.tower)
     try:
         model = _floater(study, turbine, model_fields | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
 
-    model, ballast_notes = ballast_counted_once(model, study, modules)
+    model = ballast_counted_once(model, study, modules, first_notes)
     # The file's hydrostatic stiffness is reduced to buoyancy, so that no term is counted twice.
-    model, hydro_notes = counted_once(model, study, modules, members)
+    model = counted_once(model, study, modules, members, first_notes)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
     # Compute the cached modal equations of an elastic hull now, so that all load cases and copies
@@ -249,17 +252,16 @@ def _read(study: Study) -> Model:
     model, turbine_origin, turbine_notes, systems = with_turbine(
         model, study, original_deck or modules, turbine, files
     )
-    model, qtf_notes = _with_second_order(model, study, modules)
-    model, tower_notes = with_study_tower(model, study)
-    cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
+    notes += (*mooring_notes, *turbine.notes, *turbine_notes)
+    model = _with_second_order(model, study, modules, notes)
+    model = with_study_tower(model, study, notes)
+    cases = _load_cases(study, deck, model, first_notes, waves=hydro.excitation is not None)
     if hydro.excitation is None:
         cause = why_no_excitation(study, modules.hydrodyn)
-        case_notes.append(f"no exciting forces, so the water is still: {cause}")
-    notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
-    notes = (*ballast_notes, *hydro_notes, *notes, *tower_notes)
+        first_notes.append(f"no exciting forces, so the water is still: {cause}")
     # The calmest files show the floater best. Their damping may include drag that a study lacks.
     if floaters := [system for system in systems if system.has_floater and not system.has_deck]:
-        notes += tuple(compare(floaters[0], model).alerts(of_damping=modules.has_drag))
+        notes += compare(floaters[0], model).alerts(of_damping=modules.has_drag)
     source = Source(
         study=study,
         deck=original_deck,
@@ -269,19 +271,19 @@ def _read(study: Study) -> Model:
         load_cases=cases,
         turbine_origin=turbine_origin,
         linearised=systems,
-        notes=notes,
+        notes=(*first_notes, *notes),
     )
     return replace(model, source=source)
 
 
 def _load_cases(
-    study: Study, deck: Deck | None, model: Model, *, waves: bool
-) -> tuple[tuple[LoadCase, ...], list[str | Alert]]:
-    """Return the load cases of the study, else that of the deck, else still water; with notes.
+    study: Study, deck: Deck | None, model: Model, notes: list[str | Alert], *, waves: bool
+) -> tuple[LoadCase, ...]:
+    """Return the load cases of the study, else that of the deck, else still water; add `notes`.
 
     `waves` says whether the model has wave excitation.
     """
-    notes: list[str | Alert] = [*study.alerts]
+    notes += study.alerts
     if study.cases:
         cases = with_deck_rotor(study.cases, deck) if deck else study.cases
     elif deck is not None:
@@ -292,7 +294,7 @@ def _load_cases(
         still = SeaState(kind="still")
         cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
         notes += still_water_alerts(study.path, study.alerts)
-    return cases, notes
+    return cases
 
 
 def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
@@ -429,21 +431,21 @@ def _lost_ropes(mooring: MooringSystem) -> Iterator[Alert]:
 
 
 def _with_second_order(
-    model: Model, study: Study, modules: Modules
-) -> tuple[Model, list[str | Alert]]:
-    """Return the model with second-order wave forces and surface drag, with notes.
+    model: Model, study: Study, modules: Modules, notes: list[str | Alert]
+) -> Model:
+    """Return the model with second-order wave forces and surface drag, and add `notes`.
 
     The forces come from the study's DriftFile, or else from the files of the deck. Published decks
     often lack these files, which gives a warning instead of an error.
     """
     wanted = study.options.wave_drift
     if wanted == "none":
-        return model, ["second-order wave forces are omitted (WaveDrift none)"]
+        notes.append("second-order wave forces are omitted (WaveDrift none)")
+        return model
 
     from_files = _read_qtfs(model, study, modules)
 
     # The members give an estimate of the drift forces, on request or for lack of a file.
-    notes: list[str | Alert] = []
     members = None
     if wanted == "members" or from_files.missing_drift_file:
         members = _members_for_drift(model, study, modules)
@@ -458,14 +460,13 @@ def _with_second_order(
         notes.append(_missing_file_alert(file, _FAST_FORCES, estimated=False))
 
     surface = _surface_drag(model, study, modules, study_members(study, modules))
-    model = replace(
+    return replace(
         model,
         drift=drift,
         sum_forces=from_files.sum_forces,
         drift_members=members,
         surface_drag=surface,
     )
-    return model, notes
 
 
 class _FileQTFs(NamedTuple):
