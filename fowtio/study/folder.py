@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path, PureWindowsPath
-from typing import Any
+from typing import Any, NamedTuple
 
 from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.errors import FormatError, FowtioError
@@ -36,16 +36,6 @@ from fowtio_model.hydro.strip.drag import drag_members
 from fowtio_model.values import fingerprint
 
 LINEARISED_STUDY, DECK_INPUTS = "linearised.fowt", "deck_inputs"  # which `linearise` writes
-_IN_PRIMARY = {  # by input of a study: the switch and the file of that module in a primary file
-    "HydroDynFile": ("CompHydro", "HydroFile"),
-    "SeaStFile": ("CompSeaSt", "SeaStFile"),
-    "MooringFile": ("CompMooring", "MooringFile"),
-    "EDFile": ("CompElast", "EDFile"),
-    "SubFile": ("CompSub", "SubFile"),
-    "ServoFile": ("CompServo", "ServoFile"),
-    "AeroFile": ("CompAero", "AeroFile"),
-    "InflowFile": ("CompInflow", "InflowFile"),
-}
 _OLD_COPY = re.compile(
     r"(?<![a-z])(old|bak|backups?|copy|archived?|obsolete|unused)(?![a-z])|(~|\.orig)$",
     re.IGNORECASE,
@@ -58,6 +48,43 @@ _MODULE_TITLE = re.compile(
     re.IGNORECASE,
 )
 _SAME_FLOATER = 0.95  # ratio of displaced volumes
+
+
+class _Module(NamedTuple):
+    """How a primary file names the file of a module, and what that means for the choice of files.
+
+    Attributes
+    ----------
+    switch, file : str
+        The inputs of the primary file.
+    is_of_run : bool
+        It gives the conditions of one run, so decks that made different records may differ in it.
+    is_of_wind : bool
+        A run in calm air lacks it, so a deck that adds it is no other design.
+    is_taken_if_off : bool
+        The study gets its file even if the primary file switches it off.
+    is_structural : bool
+        A deck that lacks it is another design.
+    """
+
+    switch: str
+    file: str
+    is_of_run: bool = False
+    is_of_wind: bool = False
+    is_taken_if_off: bool = False
+    is_structural: bool = False
+
+
+_MODULES = {  # by the input of a study
+    "HydroDynFile": _Module("CompHydro", "HydroFile"),
+    "SeaStFile": _Module("CompSeaSt", "SeaStFile", is_of_run=True),
+    "MooringFile": _Module("CompMooring", "MooringFile", is_structural=True),
+    "EDFile": _Module("CompElast", "EDFile"),
+    "SubFile": _Module("CompSub", "SubFile", is_structural=True),
+    "ServoFile": _Module("CompServo", "ServoFile"),
+    "AeroFile": _Module("CompAero", "AeroFile", is_of_wind=True, is_taken_if_off=True),
+    "InflowFile": _Module("CompInflow", "InflowFile", is_of_run=True, is_of_wind=True),
+}
 
 
 def paths_below(location: Path, pattern: str) -> list[Path]:
@@ -158,7 +185,7 @@ class InputFolder:
 
     def named(self, primary: InputFile, name: str) -> Path | None:
         """Return the file that a primary file names for a study's input, even if it was moved."""
-        _, file = _inputs_of(primary, name)
+        file = _module_of(primary, name).file
         written = PureWindowsPath(primary.text(file, "")).name.lower()
         moved = [p for p in self.formats if p.name.lower() == written and not self.is_old(p)]
         return primary.optional_file(file) or (moved[0] if len(moved) == 1 else None)
@@ -182,12 +209,20 @@ class InputFolder:
         read: Callable[[Path], Any],
         evidence: Callable[[Path], tuple] = lambda path: (),
     ) -> Path | None:
-        """Return the file that the primary file names for a study's input, or else the `best`."""
+        """Return the file for an input of a study, and note the choice.
+
+        | the primary file           | the result                                     |
+        |----------------------------|------------------------------------------------|
+        | does not exist             | the `best` candidate                           |
+        | switches the module off    | none, unless the module `is_taken_if_off`      |
+        | names an existing file     | that file; none if it cannot be read           |
+        | names a missing file       | the `best` candidate, with a warning if in use |
+        """
         primary = self.primary
         if primary is None:
             return self.best(name, candidates, read, evidence)
         is_on = _is_on(primary, name)
-        if not is_on and name != "AeroFile":  # a run in calm air does not rule the blades out
+        if not (is_on or _MODULES[name].is_taken_if_off):
             return None
         if path := self.named(primary, name):
             if not self.readable([path], read):
@@ -197,7 +232,7 @@ class InputFolder:
 
         other = self.best(name, candidates, read, evidence)
         if is_on:
-            _, file = _inputs_of(primary, name)
+            file = _module_of(primary, name).file
             text = f"{primary.path} names {primary.text(file, 'no file')}, which does not exist"
             text += f"; {other} takes its place." if other else "."
             self.notes.append(choice_warning(text, f"Name the right file as {name}."))
@@ -256,8 +291,7 @@ class InputFolder:
         has_records, _, is_linearised = evidence[chosen]
         made = "records" if has_records else "linearisations" if is_linearised else ""
         self.choices.append(f"primary file: {chosen}" + (f", which made {made}" if made else ""))
-        of_each_run = ("SeaStFile", "InflowFile") if made else ()
-        names = [name for name in _IN_PRIMARY if name not in of_each_run]
+        names = [name for name, module in _MODULES.items() if not (made and module.is_of_run)]
         differences: dict[str, Path] = {}
         for rival in rivals:
             if files := list(self._other_files(primaries[chosen], primaries[rival], names)):
@@ -291,9 +325,9 @@ class InputFolder:
             if own and rival and _differ(name, own, rival):
                 is_copy = own.name == rival.name
                 yield f"another {own.name}" if is_copy else f"{rival.name} for {own.name}"
-            elif rival and not own and name not in ("AeroFile", "InflowFile"):
+            elif rival and not own and not _MODULES[name].is_of_wind:
                 yield f"with {rival.name}"
-            elif own and not rival and name in ("MooringFile", "SubFile"):
+            elif own and not rival and _MODULES[name].is_structural:
                 yield f"without {own.name}"
 
 
@@ -312,7 +346,7 @@ def _read_primary(path: Path) -> InputFile:
     """Return a primary file; raise FormatError unless its switches and constants can be read."""
     primary = read_module(path, PRIMARY)
     primary.text("EDFile")
-    for name in (*_CONSTANTS, *(switch for switch, _ in _IN_PRIMARY.values())):
+    for name in (*_CONSTANTS, *(module.switch for module in _MODULES.values())):
         primary.number(name, 0.0)
     return primary
 
@@ -325,15 +359,15 @@ def _refuse_fragment(path: Path) -> None:
         raise FormatError(path, None, "the whole input file of a module", found)
 
 
-def _inputs_of(primary: InputFile, name: str) -> tuple[str, str]:
-    """Return the switch and the file name of a primary file that stand for an input of a study."""
+def _module_of(primary: InputFile, name: str) -> _Module:
+    """Return the module of a primary file that stands for an input of a study."""
     is_platform_file = is_fast7(primary) and name == "MooringFile"
-    return _IN_PRIMARY["HydroDynFile" if is_platform_file else name]
+    return _MODULES["HydroDynFile" if is_platform_file else name]
 
 
 def _is_on(primary: InputFile, name: str) -> bool:
-    switch, file = _inputs_of(primary, name)
-    return primary.integer(switch, 0) != 0 and primary.has(file)
+    module = _module_of(primary, name)
+    return primary.integer(module.switch, 0) != 0 and primary.has(module.file)
 
 
 def _has_drag(hydrodyn: HydroDyn | None) -> bool:

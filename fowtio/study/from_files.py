@@ -473,17 +473,18 @@ def _whole_deck(draft: _Draft) -> Deck | None:
         )
         return None
     calls_library = deck.servodyn and "library" in deck.servodyn.controller
-    lacks_files = (
-        (deck.hydrodyn and deck.hydrodyn.lacks_coefficients)
-        or (files.get("aerodyn") and deck.blade_error)
-        or (files.get("servodyn") and not deck.servodyn)
-        or (files.get("controller") and calls_library and not deck.can_operate)
-    )
     # Linearisations give the turbine, but only a deck has the controllers that need no file.
-    adds_controller = (
+    only_deck_controls = (
         deck.has_controller and draft.has_free_generator and not files.get("controller")
     )
-    return None if lacks_files or (draft.entries and not adds_controller) else deck
+    single_files_add = {
+        "coefficients": deck.hydrodyn and deck.hydrodyn.lacks_coefficients,
+        "blades": files.get("aerodyn") and deck.blade_error,
+        "ServoDyn": files.get("servodyn") and not deck.servodyn,
+        "controller": files.get("controller") and calls_library and not deck.can_operate,
+        "linearisations": draft.entries and not only_deck_controls,
+    }
+    return None if any(single_files_add.values()) else deck
 
 
 def _unused_drift_files(draft: _Draft) -> Iterator[Alert]:
