@@ -233,7 +233,7 @@ def check(
     """
     from fowtio.results.report.check_and_modes import check_document
     from fowtio.results.report.parameters import parameters_document
-    from fowtio.study.building.model import build
+    from fowtio.study.building.model import read_model
     from fowtio.study.building.operating_points import check_study
     from fowtio.study.study_file import load
 
@@ -242,7 +242,7 @@ def check(
         if options:
             raise typer.BadParameter("these options are for single files; a study has its own")
         if parameters:
-            return parameters_document(build(load(path)))
+            return parameters_document(read_model(load(path)))
         if (study := load(path)).farm is not None and not inputs:
             from fowtio.results.report.farm import farm_model_document
 

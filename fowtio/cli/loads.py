@@ -237,7 +237,7 @@ def loads(
     from fowtio.lifetime.verdict.study import fatigue_study, tower_section
     from fowtio.parallel import workers
     from fowtio.report.folder import write_document
-    from fowtio.study.building.model import build
+    from fowtio.study.building.model import read_model
     from fowtio.study.design_physics import with_design_physics
     from fowtio.study.load_case_table import LoadCases
     from fowtio.study.study_file import load
@@ -280,7 +280,7 @@ def loads(
     settings = FatigueSettings(**given, broken_lines=broken_lines, as_is=as_is)
 
     study = load(case)
-    model = build(study)
+    model = read_model(study)
     site_data = None if site is None else load_site(site)
     table_cases = read_cases(
         cases or [],

@@ -26,7 +26,7 @@ from fowtio.progress import log
 from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.table import Table, table_of
 from fowtio.simulation.report import event_document
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import Study
 from fowtio.validation.report import reported_early, validation_document
 from fowtio.validation.study import validate_study
@@ -126,7 +126,7 @@ def run_openfast(
     run_all(runs, folder, program, jobs=jobs)
     if plan.event is not None:
         (run,) = runs
-        series, mooring = event_record(folder, run), build(study).mooring
+        series, mooring = event_record(folder, run), read_model(study).mooring
         document = event_document(plan.event, run.case, series, run.seed, mooring=mooring)
         cover = _cover(study, "Event in OpenFAST", f"{document.title}.")
         return with_changes(replace(document, cover=cover), summary)

@@ -69,7 +69,7 @@ from fowtio.openfast.waves import RunWaves
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
 from fowtio.resources import installed_program
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import Source, source_of
 from fowtio.study.references import Reference
 from fowtio.study.schemas.writing import text_by_schema
@@ -160,7 +160,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         raise ModelError(
             "ElastoDyn takes no prescribed motion of the platform; use fowtio simulate"
         )
-    model = build(study)
+    model = read_model(study)
     source = source_of(model)
     assert source is not None
     assert source.deck is not None

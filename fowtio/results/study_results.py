@@ -45,7 +45,7 @@ from fowtio.results.omitted_physics import (
 from fowtio.results.sensitivities import ranked_inputs
 from fowtio.results.stored import StoredResult
 from fowtio.scratch import ArrayStore
-from fowtio.study.building.model import build as read_model
+from fowtio.study.building.model import read_model
 from fowtio.study.building.variants import variant_models
 from fowtio.study.study_file import Study, load
 from fowtio_model.dynamics.settings import Settings

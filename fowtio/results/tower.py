@@ -37,7 +37,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
 from fowtio.results.checks.inputs import entry_alerts
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model as build
 from fowtio.study.study_file import load
 from fowtio_model.conventions import STANDARD_GRAVITY, move_matrix
 from fowtio_model.describe import brief_repr

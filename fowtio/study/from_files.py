@@ -45,7 +45,7 @@ from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.text import read_bytes
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.parts import (
     given,
     is_placeholder,
@@ -289,7 +289,7 @@ def _reproduces_floater(draft: _Draft, mooring: Path) -> bool:
     trial.linearisations = draft.linearisations
     try:
         _add_values(trial)
-        source = source_of(build(trial.study))
+        source = source_of(read_model(trial.study))
     except FowtioError:
         return False
     assert source is not None
@@ -676,7 +676,7 @@ def _add_estimated_depth(draft: _Draft) -> list[str]:
     trial = replace(study, parts=replace(study.parts, depth=of_waves), linearisations=calm)
     depth = None
     with suppress(FowtioError):
-        depth = balanced_depth(build(trial), mooring)
+        depth = balanced_depth(read_model(trial), mooring)
     if depth is None:
         return [f"the excitation in long waves suggests a depth of about {of_waves:.0f} m"]
     source = (

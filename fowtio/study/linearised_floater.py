@@ -19,7 +19,7 @@ import scipy
 from fowtio.alerts import Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import FowtioError
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.parts import missing_inputs, study_modules, study_mooring, study_turbine
 from fowtio.study.estimates import Sourced, platform_of_linearisations, reference_of_linearisations
 from fowtio.study.study_file import Study
@@ -208,7 +208,7 @@ def _unmoored(study: Study) -> Study:
 
 
 def _hull(study: Study) -> Model:
-    return build(_unmoored(study))
+    return read_model(_unmoored(study))
 
 
 def _system(

@@ -1015,7 +1015,7 @@ def _obstacles(deck: Path | None, has_controller: bool) -> str:
     try:
         return "" if has_controller else why_no_operation(read_deck(deck))
     except FormatError:
-        return ""  # `build` reports the error of the deck, which the load cases must not hide
+        return ""  # `read_model` reports the error of the deck, which the load cases must not hide
 
 
 def _free_generator(linearisations: Sequence[LinearisationEntry]) -> bool:

@@ -28,7 +28,7 @@ from fowtio.formats.series.record import series_files
 from fowtio.parallel import workers
 from fowtio.progress import RESULT, log
 from fowtio.results.checks import operating_point_alerts
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.study.study_file import Study, load
 from fowtio.validation.against_reference import validate_reference
@@ -319,7 +319,7 @@ def _assembled(
     study: Study, changed: Model | None
 ) -> tuple[OperatingPoints, dict[str, FowtioError]]:
     """Solve the operating points that references use; return them, and the errors by load case."""
-    model = build(study)
+    model = read_model(study)
     if changed is not None:
         model = model.with_changes_of(changed)
     assert model.source is not None

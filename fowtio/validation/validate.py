@@ -16,7 +16,7 @@ from fowtio.formats.file_log import logged_command
 from fowtio.formats.series.read import SeriesSource
 from fowtio.progress import Progress, entry_point
 from fowtio.report.folder import write_document
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.study.study_file import Study, load
@@ -117,7 +117,7 @@ def validate(
         if folder is not None:
             raise TypeError("a report is written for files or a whole study, not for one Reference")
         if not isinstance(model, Model | OperatingPoints):
-            model = build(model if isinstance(model, Study) else load(model))
+            model = read_model(model if isinstance(model, Study) else load(model))
         return validate_reference(model, records, quadratic_drag=quadratic_drag, series=series)
     if series is not None:
         raise TypeError("series replaces the files of one Reference; pass that as records")

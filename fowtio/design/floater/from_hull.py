@@ -37,7 +37,7 @@ from fowtio.lifetime.moorings.settings import DESIGN_CURRENT
 from fowtio.lifetime.site import Site, load_site
 from fowtio.lifetime.verdict.stability import compartment_note
 from fowtio.progress import Progress, entry_point, log
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import Options, load
 from fowtio_model.conventions import about_axis, point_motion, weight_stiffness
 from fowtio_model.environment.metocean.bins import expected_sea
@@ -401,7 +401,7 @@ def tuning_model(study: Path) -> Model:
     has_ropes = any(row.component in ROPES for row in whole.line_strength)
     lines = "deck" if has_ropes else "quasi_static"  # ropes need their dynamic stiffness
     options = replace(whole.options, line_dynamics=lines, wave_drift="none")
-    return with_fewest_modes(build(replace(whole, options=options)))
+    return with_fewest_modes(read_model(replace(whole, options=options)))
 
 
 def write_gains(study: Path, gains: Mapping[str, Any]) -> None:

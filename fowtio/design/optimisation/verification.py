@@ -26,7 +26,7 @@ from fowtio.lifetime.streaming import Work
 from fowtio.lifetime.verdict.study import FatigueStudy, fatigue_study
 from fowtio.parallel import workers
 from fowtio.progress import prefixed
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import load
 from fowtio_model.describe import brief_repr
 from fowtio_model.sizing.quantities import CRITERIA, quantity_value, split_name
@@ -148,7 +148,7 @@ def verify(
     """
     designs = study.designs
     optimisation = designs.study
-    model = build(load(study.path))
+    model = read_model(load(study.path))
     all_cases = designs.design_cases(model, coarse=coarse) if optimisation.site else ()
     stationary = tuple(case for case in all_cases if not case.shutdown)
     # If shutdowns are the only design load cases, no extreme can be judged without them.

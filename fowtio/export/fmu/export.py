@@ -43,7 +43,7 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import all_alerts
 from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.results.inputs import provenance_of
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import load
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.dofs import reindex
@@ -344,7 +344,7 @@ def export_study(study: Path, path: Path | None = None, **options: Any) -> Expor
     path : Path, optional
         As in `export_fmu`, by default named after the study.
     """
-    model = build(load(study))
+    model = read_model(load(study))
     return export_fmu(model, path or path_inside(".", f"{study.stem}.fmu"), **options)
 
 

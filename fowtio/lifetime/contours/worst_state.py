@@ -15,7 +15,7 @@ from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import in_direction, site_settings
 from fowtio.lifetime.site import Site
 from fowtio.results.checks import all_alerts
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import Study
 from fowtio_model.dynamics.settings import Settings
 from fowtio_model.environment.metocean.contours import isoline
@@ -92,7 +92,7 @@ def find_worst_state(
     settings, duration_alerts = site_settings(
         study.settings, site, gives_duration=study.gives_duration
     )
-    operating_points = assemble_model(build(study), (), settings)
+    operating_points = assemble_model(read_model(study), (), settings)
 
     # At one wind speed, the contour is a closed curve of Hs and Tp with an angle as its parameter.
     # The first pass covers the whole curve; later ones narrow the arc around the worst angle.

@@ -53,7 +53,7 @@ from fowtio.lifetime.verdict.governing import assumption_alerts, lifetime_alerts
 from fowtio.lifetime.verdict.results import LifetimeLoads
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import source_of
 from fowtio.study.design_physics import with_design_physics
 from fowtio.study.load_case_table import LoadCases
@@ -165,7 +165,7 @@ def fatigue_study(
     # Complete the model and the settings with what the study and the site give.
     settings = settings or FatigueSettings()
     model, study_cases, solver_settings = _inputs(
-        build(study) if isinstance(study, Study) else study
+        read_model(study) if isinstance(study, Study) else study
     )
     settings = with_section(settings, model)
     source = source_of(model)

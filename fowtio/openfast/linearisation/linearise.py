@@ -35,7 +35,7 @@ from fowtio.openfast.report import deck_changes
 from fowtio.openfast.version5 import refuse_fast7
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import source_of
 from fowtio.study.folder import DECK_INPUTS, LINEARISED_STUDY
 from fowtio.study.load_cases import load_case_row
@@ -169,7 +169,7 @@ def linearise(
     folder = Path(folder)
     refuse_fast7(study.require_deck("a linearisation with OpenFAST"))
     tool = runs.find_program(program)
-    model = replace(build(study), current=None)
+    model = replace(read_model(study), current=None)
     source = source_of(model)
     assert source is not None
 

@@ -17,7 +17,7 @@ from fowtio.errors import FowtioError
 from fowtio.report.document import Block
 from fowtio.report.table import Table, table_of
 from fowtio.results.checks import operating_point_alerts
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model as build
 from fowtio.study.building.source import source_of
 from fowtio.study.study_file import load
 from fowtio.study.turbine.linearised.comparison import (

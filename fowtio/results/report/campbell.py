@@ -22,7 +22,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.plot import chart_figure
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, columns, damping_cell, table_of
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model as build
 from fowtio.study.study_file import Study, load
 from fowtio_model.describe import brief_repr, quantity
 from fowtio_model.turbine.linearisation.modes import NamedModes, correlation, named_modes

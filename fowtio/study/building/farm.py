@@ -21,7 +21,7 @@ from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.recording import recording
 from fowtio.formats.registry import recognise
-from fowtio.study.building.model import build, with_line_dynamics
+from fowtio.study.building.model import read_model, with_line_dynamics
 from fowtio.study.building.source import FarmSource, source_of
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.farm import FarmLayout, FloaterEntry, WindEntry
@@ -74,7 +74,7 @@ def _read_farm(study: Study) -> Farm:
     # A floater has its own OpenFAST deck (.fst), or else that of the study. Floaters with the same
     # deck share one model. `layout.deck` is the FAST.Farm deck, if the farm comes from one.
     decks = dict.fromkeys(entry.deck or study.deck for entry in layout.floaters)
-    models = {deck: build(replace(study, deck=deck, farm=None)) for deck in decks}
+    models = {deck: read_model(replace(study, deck=deck, farm=None)) for deck in decks}
     notes = list[str | Alert](_deck_alerts(layout.deck, models) if layout.deck else ())
 
     # A study without load cases takes the one load case that its first deck describes. The waves

@@ -79,7 +79,7 @@ _SLOW_FORCES = "difference-frequency wave forces, which drive offset and slow dr
 _FAST_FORCES = "sum-frequency wave forces, which excite tower modes and tendons"
 
 
-def build(study: Study) -> Model:
+def read_model(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
     study.require_one_floater()
     # The record notes which inputs the readers take, for the input coverage.

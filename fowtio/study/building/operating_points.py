@@ -13,7 +13,7 @@ from fowtio.analysis.load_case_points import (
     modal_points,
     steady_case,
 )
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import Study, load
 
 
@@ -24,7 +24,7 @@ def assemble_study(
 
     For `speeds` [m/s], see `modal_points`.
     """
-    model = build(study if cases is None else replace(study, cases=tuple(cases)))
+    model = read_model(study if cases is None else replace(study, cases=tuple(cases)))
     assert model.source is not None
     if speeds is not None:
         return modal_points(model, speeds)

@@ -19,7 +19,7 @@ from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.coefficients import present_value
-from fowtio.study.building.model import build, with_coefficients
+from fowtio.study.building.model import read_model, with_coefficients
 from fowtio.study.building.source import source_of
 from fowtio.study.parts import DAMPING, Coefficient
 from fowtio.study.references import CALIBRATION, DecayReference, Reference, matches
@@ -92,7 +92,7 @@ def calibrate(
     wanted = [_parsed(c) for c in ([fit] if isinstance(fit, str | Coefficient) else fit)]
 
     # The base model lacks table COEFFICIENTS, so that each trial can apply its own values.
-    base = build(_with_table(study, ()))
+    base = read_model(_with_table(study, ()))
     source = source_of(base)
     assert source is not None
     before = as_operating_points(with_coefficients(base, study))

@@ -22,7 +22,7 @@ from fowtio.analysis.variants import analyse_variant
 from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.validation.against_reference import validate_reference
 from fowtio.validation.causes.changes import (
     OF_THE_WATER,
@@ -138,7 +138,7 @@ class _Experiments:
 
     def _model(self, change: StudyChange) -> Model:
         if change.study is not None and change not in self.models:
-            built = build(replace(change.study, cases=(change.case,)))
+            built = read_model(replace(change.study, cases=(change.case,)))
             self.models[change] = built.with_changes_of(self.points.model)
         return self.models.get(change, self.points.model)
 

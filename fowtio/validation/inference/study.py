@@ -24,7 +24,7 @@ from fowtio.formats.text import find_paths
 from fowtio.progress import ProgressBar, log
 from fowtio.report.file_list import listed_files
 from fowtio.study import load_cases
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import source_of
 from fowtio.study.folder import is_of_trim, is_old_copy
 from fowtio.study.operability import why_no_operation
@@ -216,7 +216,7 @@ def _inferred_cases(
 ) -> tuple[list[InferredCase], list[NotCompared]]:
     """Return the load cases of some records, and the records that are unusable."""
     original.require_one_floater()
-    model = build(replace(original, cases=(steady_case(0.0),)))
+    model = read_model(replace(original, cases=(steady_case(0.0),)))
 
     usable: dict[str, RecordConditions] = {}  # by the digest of the channels, to find duplicates
     not_compared = []

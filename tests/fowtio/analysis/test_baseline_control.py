@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from fowtio.formats.deck.turbine.baseline_control import baseline_control
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import load
 from fowtio_model.turbine.control.simulation import steady_state
 
@@ -14,7 +14,7 @@ from fowtio_model.turbine.control.simulation import steady_state
 @pytest.mark.extended
 def test_steady_operation_is_the_published_one(oc4_folder):
     """NREL/TP-500-38060, table 7-1: rotor speed below rated wind and blade pitch above."""
-    model = build(load(oc4_folder / "input" / "operating.fst"))
+    model = read_model(load(oc4_folder / "input" / "operating.fst"))
     published = baseline_control(r"ServoData\DISCON_win32.dll", model.source.deck.servodyn.path)
     rotor = model.turbines[0].rotor(replace(model, controller=published.controller))
     found = steady_state(rotor, [8.0, 14.0, 18.0, 24.0], 0.2)[1]

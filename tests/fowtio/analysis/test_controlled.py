@@ -11,7 +11,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.turbine.servodyn import VariableSpeed
 from fowtio.results.checks import loads_alerts, operating_point_alerts, results
-from fowtio.study.building.model import build as build_model
+from fowtio.study.building.model import read_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.parts import RotorEntry
 from fowtio_model.environment.sea import SeaState
@@ -120,7 +120,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     not know.
     """
     blades = operating.points[0].controlled.rotor.performance
-    points = build_model(with_matrices(linearised)).turbines[-1].linearised
+    points = read_model(with_matrices(linearised)).turbines[-1].linearised
     assert len(points) == 3
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
     found = performance_through(wrong, points)
@@ -138,7 +138,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
 
 
 def test_blade_data_are_not_fitted_to_linearisations(operating, linearised):
-    model = build_model(linearised)
+    model = read_model(linearised)
     performance = model.turbines[-1].rotor(model).performance
     of_blades = operating.points[0].controlled.rotor.performance
     assert np.array_equal(performance.thrust, of_blades.thrust)
@@ -192,8 +192,8 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monk
     study = fowtio.load(deck.path)
     table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
     monkeypatch.setattr("fowtio.formats.deck.deck.read_servodyn", lambda *_: simple)
-    assert build_model(study).closed_loop  # AeroDyn's blades suffice
-    model = build_model(replace(study, rotor=table))
+    assert read_model(study).closed_loop  # AeroDyn's blades suffice
+    model = read_model(replace(study, rotor=table))
     rotor = model.turbines[0].rotor(model)
     speed, pitch, torque = steady_state(rotor, 8.0, 0.2)[1][:3, 0]
     assert torque == pytest.approx(2.332 * 97**3 * speed**2, rel=1e-3)  # lines between 50 points

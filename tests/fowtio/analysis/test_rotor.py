@@ -11,7 +11,7 @@ import fowtio
 from fowtio.analysis.load_case import Operation
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.deck.deck import read_deck
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.parts import rotor_entry
 from fowtio.study.schemas.reading import read_by_schema
 from fowtio.study.study_file import STUDY_FILE, load
@@ -75,7 +75,7 @@ def deck(oc4_folder):
 
 
 def rotor_turbine(entry, deck, dofs, speed):
-    model = build(replace(load(deck.path), rotor=entry, dofs=dofs))
+    model = read_model(replace(load(deck.path), rotor=entry, dofs=dofs))
     point = model.turbines[0].at(model, Operation(speed), Settings())
     return point.matrices, point.notes
 
@@ -141,7 +141,7 @@ def test_gradients_are_those_of_the_general_rule(study, deck):
 @pytest.mark.extended
 def test_a_free_generator_closes_the_loop(study, deck):
     entry = rotor_entry(study("0.5 FloatGain - x\n"))
-    model = build(replace(load(deck.path), rotor=entry, dofs=(*DOFS, "generator_azimuth")))
+    model = read_model(replace(load(deck.path), rotor=entry, dofs=(*DOFS, "generator_azimuth")))
     assert model.closed_loop
     assert model.dofs == DOFS
     # Jonkman 2007: drivetrain inertia on the slow shaft

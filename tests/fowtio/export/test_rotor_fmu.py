@@ -20,7 +20,7 @@ from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import FmuTables, rotor_table
 from fowtio.export.fmu.trials.load_case import load_case_trial
-from fowtio.study.building.model import build as build_model
+from fowtio.study.building.model import read_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import load
 from fowtio.validation.fmu.comparison import simulate_fmu
@@ -45,7 +45,7 @@ FILTER = (100.0, 80.0, 5.0)  # s
 @pytest.fixture(scope="module")
 def rotor(oc4_folder):
     """The rotor of the operating study with its controller."""
-    model = build_model(load(oc4_folder / "input" / "operating.fst"))
+    model = read_model(load(oc4_folder / "input" / "operating.fst"))
     return model.turbines[0].rotor(model)
 
 

@@ -22,7 +22,7 @@ from fowtio.lifetime.load_table import load_table
 from fowtio.lifetime.site import load_site
 from fowtio.lifetime.site_checks import site_alerts
 from fowtio.lifetime.verdict.study import fatigue_study, tower_section
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.load_cases import Parked
 from fowtio_model.conventions import HOURS_PER_YEAR
 from fowtio_model.environment.metocean.bins import binned_states
@@ -59,7 +59,7 @@ def case(oc4_folder):
 
 @pytest.fixture(scope="module")
 def three(case):
-    return load_table(build(case), STATES, case.settings)
+    return load_table(read_model(case), STATES, case.settings)
 
 
 @pytest.fixture(scope="module")
@@ -93,7 +93,7 @@ def test_the_site_is_compared_with_the_deck(study, case):
     found = {alert.code: alert for alert in study.alerts}
     assert found["site_depth"].severity == "warning"
     assert "hub, which is 90 m above" in found["site_hub"].message
-    model = build(case)
+    model = read_model(case)
     near = replace(SITE, depth=1.09 * model.depth, hub_height=90.0)
     assert not site_alerts(model, near)
     with pytest.raises(CheckError, match="its draft is 20 m, and sardinia"):
@@ -191,7 +191,7 @@ def test_the_duration_of_a_site_replaces_the_default_only(given, used, severitie
 
 def test_extreme_turbulence_shakes_more(case):
     both = load_table(
-        build(case), [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)], case.settings
+        read_model(case), [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)], case.settings
     )
     k = both.statistics.index("TwrBsMyt")
     assert both.statistics.std[0, k] > 1.2 * both.statistics.std[1, k]
@@ -202,7 +202,7 @@ def test_the_search_on_the_contour_is_worse_than_its_crest(case):
     found = find_worst_state(case, SITE, 50.0, "TwrBsMyt", around=12, refinements=1)
     crests = site_isolines(SITE, 50.0, found.by_speed[:, 0])
     states = [entry(c.hub_wind_speed, c.max_hs, c.tp_at_max_hs) for c in crests]
-    at_crest = load_table(build(case), states, case.settings)
+    at_crest = load_table(read_model(case), states, case.settings)
     k = at_crest.statistics.index("TwrBsMyt")
     assert (
         found.value
