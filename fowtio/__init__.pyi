@@ -34,10 +34,10 @@ from fowtio.lifetime.site import Site as Site
 from fowtio.lifetime.site import load_site as load_site
 from fowtio.lifetime.verdict.study import FatigueStudy as FatigueStudy
 from fowtio.lifetime.verdict.study import fatigue_study as fatigue_study
+from fowtio.multiblade.mbc import MbcResult as MbcResult
+from fowtio.multiblade.mbc import mbc as mbc
 from fowtio.openfast.linearisation.linearise import Linearisations as Linearisations
 from fowtio.openfast.linearisation.linearise import linearise as linearise
-from fowtio.openfast.linearisation.mbc import MbcResult as MbcResult
-from fowtio.openfast.linearisation.mbc import mbc as mbc
 from fowtio.results.farm import FarmResults as FarmResults
 from fowtio.results.farm import analyse_farm as analyse_farm
 from fowtio.results.report.campbell import Campbell as Campbell

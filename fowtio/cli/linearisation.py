@@ -122,8 +122,8 @@ def mbc(
     Writes the azimuth-averaged A, B, C, D and M, B, K of each operating point (.mat, .xlsx), and a
     report with the named modes and the remaining periodicity.
     """
-    from fowtio.openfast.linearisation.mbc import mbc
-    from fowtio.openfast.linearisation.report import mbc_document
+    from fowtio.multiblade.mbc import mbc
+    from fowtio.multiblade.report import mbc_document
     from fowtio.report.folder import write_document
 
     folder = output_folder(out, "mbc")

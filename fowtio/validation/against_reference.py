@@ -105,7 +105,7 @@ from fowtio.validation.uncertainty import (
 )
 from fowtio.validation.wave_grid import with_wave_grid_check
 from fowtio_model.loads.fatigue import wohler_exponents
-from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.rainflow import rainflow_del
 from fowtio_model.system.assemble import Modes
 from fowtio_model.timeseries.errors import (
     WHOLE_BAND,

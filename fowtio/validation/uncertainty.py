@@ -28,8 +28,8 @@ from fowtio_model.catalogue import Location, located_at
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.loads.channels import ROTOR_CHANNELS
 from fowtio_model.loads.fatigue import wohler_exponents
-from fowtio_model.loads.rainflow import rainflow_del
 from fowtio_model.loads.statistics import ESTIMATES, Statistics
+from fowtio_model.rainflow import rainflow_del
 from fowtio_model.timeseries.errors import deviation_interval, seen_by_record
 from fowtio_model.timeseries.sampling import NORMAL_WIDTH, half_width, log_standard_error, ratio
 

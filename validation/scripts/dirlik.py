@@ -26,9 +26,9 @@ from fowtio_model.loads.fatigue import (
     stress_moments,
 )
 from fowtio_model.loads.lifetime import combined
-from fowtio_model.loads.rainflow import rainflow_del
 from fowtio_model.loads.resultants import BASE_MOMENT, COMPONENTS
 from fowtio_model.loads.synthesis import range_factor
+from fowtio_model.rainflow import rainflow_del
 from validation.tools.gaussian import gaussian_histories
 
 SLOPES = np.array([3.0, 4.0, 5.0])  # of the S-N curves

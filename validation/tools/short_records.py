@@ -23,8 +23,8 @@ from fowtio.openfast.input_files import MAIN, WIND_FIELD
 from fowtio.openfast.runs import Plan, run_program, write_runs
 from fowtio.study.study_file import Study
 from fowtio_model.loads.fatigue import wohler_exponents
-from fowtio_model.loads.rainflow import rainflow_del
 from fowtio_model.loads.sections import ExtraOutputs
+from fowtio_model.rainflow import rainflow_del
 from validation.tools.reference_runs import stored_plan
 from validation.tools.scorecard.records import between
 from validation.tools.scorecard.wind import field_axes, veers_field

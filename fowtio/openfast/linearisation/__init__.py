@@ -1,1 +1,1 @@
-"""OpenFAST linearisations: `linearise` makes them from a deck, and `mbc` evaluates them."""
+"""The command `linearise`, which makes the linearisation files of a deck with OpenFAST."""

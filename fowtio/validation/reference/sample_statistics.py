@@ -9,7 +9,7 @@ from functools import partial
 import numpy as np
 
 from fowtio_model.loads.fatigue import wohler_exponents
-from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.rainflow import rainflow_del
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -12,7 +12,6 @@ from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.loads.fatigue import damage_equivalent_load, range_distribution
-from fowtio_model.loads.rainflow import rainflow_del
 from fowtio_model.loads.resultants import (
     components,
     directional_dels,
@@ -20,6 +19,7 @@ from fowtio_model.loads.resultants import (
     rainflow_directions,
 )
 from fowtio_model.loads.statistics import Statistics, join
+from fowtio_model.rainflow import rainflow_del
 
 BLOCKS = 6  # of a record; their maxima count as independent
 _ORDERS = np.array([0, 1, 2, 4])  # of the spectral moments

@@ -16,7 +16,7 @@ from fowtio_model import fourier
 from fowtio_model.loads.extremes import hermite_ratio
 from fowtio_model.loads.synthesis import SAMPLES_PER_UPCROSSING
 from fowtio_model.mooring.quasi_static import LEVELS
-from fowtio_model.turbine.control.cycles import record_damage
+from fowtio_model.rainflow import record_damage
 
 _SAMPLES = 2**16  # 2,700 upcrossings of the mean, of which 30 reach three standard deviations
 

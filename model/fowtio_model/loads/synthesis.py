@@ -25,8 +25,8 @@ from fowtio_model.catalogue import STEEL_EXPONENT
 from fowtio_model.frequencies import band_edges, integration_weights
 from fowtio_model.loads.fatigue import damage_equivalent_load, range_distribution, stress_moments
 from fowtio_model.loads.periodic import Harmonics, refine_peaks
+from fowtio_model.rainflow import record_damage
 from fowtio_model.reuse import shared_results
-from fowtio_model.turbine.control.cycles import record_damage
 
 SAMPLES, SAMPLES_HIGH_EXPONENT = 2**12, 2**14  # for 1 % at m = 4 and 2 % at m = 10
 SAMPLES_PER_UPCROSSING = 24  # with 16, the DEL of gravity plus edgewise vibration is 2 % low

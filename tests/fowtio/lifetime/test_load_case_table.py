@@ -34,7 +34,7 @@ from fowtio.results.simulation import simulated_series
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_case_table import read_load_cases
 from fowtio.study.study_file import DesignLimits
-from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.rainflow import rainflow_del
 from fowtio_model.turbine.structure.kinematics import BLADE_CHANNELS
 from tests.support import ROOT
 from tests.support.models import shared_model

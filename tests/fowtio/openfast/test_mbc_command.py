@@ -55,7 +55,7 @@ def test_a_spurious_stiffness_of_the_azimuth_leaves_the_modes_unchanged(oc4_fold
 
     files = oc4_folder / "linearisation/free_generator/U18.*.lin"
     expected = fowtio.mbc(files).points[0].modes.damping_ratio
-    monkeypatch.setattr("fowtio.openfast.linearisation.mbc.read_records", faulty)
+    monkeypatch.setattr("fowtio.multiblade.mbc.read_records", faulty)
     found = fowtio.mbc(files)
     # The sound files have a small azimuth column too.
     assert found.points[0].modes.damping_ratio == pytest.approx(expected, abs=1e-3)

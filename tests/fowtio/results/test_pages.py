@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.openfast.linearisation.report import mbc_document
+from fowtio.multiblade.report import mbc_document
 from fowtio.report.document import EXPLORER
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, panel_label

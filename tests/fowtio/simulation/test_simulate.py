@@ -13,7 +13,7 @@ from fowtio_model.environment.sea import regular_wave
 from fowtio_model.environment.wind import WindState, coherence_rate, wind_spectrum
 from fowtio_model.environment.wind_field import random_field
 from fowtio_model.environment.wind_grid import WindGrid
-from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.rainflow import rainflow_del
 from tests.support import ROOT
 from tests.support.models import shared_model
 from validation.tools.scorecard.paired import paired_cases, score_record

@@ -9,7 +9,7 @@ from fowtio_model.loads.extremes import expected_deviations, upcrossing_rate
 from fowtio_model.loads.fatigue import stress_moments
 from fowtio_model.loads.periodic import Harmonics, added_extremes
 from fowtio_model.loads.synthesis import synthesised_del
-from fowtio_model.turbine.control.cycles import record_damage
+from fowtio_model.rainflow import record_damage
 from validation.tools.gaussian import gaussian_histories
 
 OMEGA = np.geomspace(0.005, 20.0, 400)

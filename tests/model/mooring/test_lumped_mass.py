@@ -9,9 +9,9 @@ import fowtio
 from fowtio.results.checks import loads_alerts
 from fowtio_model.dynamics.periodic_record import PeriodicRecord
 from fowtio_model.environment.current import Current
-from fowtio_model.loads.rainflow import rainflow_del
 from fowtio_model.mooring.lumped_mass import LumpedLeg
 from fowtio_model.mooring.system import mooring_forces
+from fowtio_model.rainflow import rainflow_del
 from validation.scripts.shallow_water import (
     FLOATERS,
     FOLDER,

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from fowtio_model.loads.synthesis import part_range_factor
-from fowtio_model.turbine.control.cycles import record_damage
+from fowtio_model.rainflow import record_damage
 from tests.support import ROOT
 from validation.tools.scorecard.records import read_record
 

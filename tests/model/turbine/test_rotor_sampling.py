@@ -6,8 +6,8 @@ import pytest
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.rainflow import record_damage, transition_damage
 from fowtio_model.turbine.control.closed_loop import RotorStatistics
-from fowtio_model.turbine.control.cycles import record_damage, transition_damage
 from fowtio_model.turbine.control.records import STEPS, random_records
 
 

@@ -30,7 +30,7 @@ from fowtio.openfast.runs import run_program
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study
 from fowtio_model.loads.fatigue import wohler_exponents
-from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.rainflow import rainflow_del
 from validation.tools.scorecard.draw import BLIND_SEED, draw_blind_cases
 from validation.tools.scorecard.paired import (
     TIME_STEP,

@@ -20,7 +20,7 @@ from fowtio.openfast.deck_values import deck_values
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.study_file import Study
 from fowtio_model.loads.fatigue import wohler_exponents
-from fowtio_model.loads.rainflow import rainflow_del
+from fowtio_model.rainflow import rainflow_del
 from fowtio_model.timeseries import sampling
 from validation.tools.scorecard.seeds import (
     band_variances,

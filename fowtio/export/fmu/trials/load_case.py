@@ -42,8 +42,8 @@ from fowtio_model.catalogue import Location, definition
 from fowtio_model.environment.sea import SeaState
 from fowtio_model.loads.periodic import refine_peaks
 from fowtio_model.loads.statistics import Statistics
+from fowtio_model.rainflow import record_damage
 from fowtio_model.reuse import cached_property
-from fowtio_model.turbine.control.cycles import record_damage
 
 NAME = "load case"
 SEEDS = 6  # hours of the long form; their scatter gives the standard error

@@ -17,8 +17,8 @@ from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.excitation import Excitation
+from fowtio_model.rainflow import record_damage, transition_damage
 from fowtio_model.reuse import cached_property
-from fowtio_model.turbine.control.cycles import record_damage, transition_damage
 from fowtio_model.turbine.control.records import RandomRecords, random_records, replicate_weights
 from fowtio_model.turbine.control.response import (
     BLADE_VELOCITY,

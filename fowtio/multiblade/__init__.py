@@ -1,0 +1,1 @@
+"""The command `mbc`: the modes of linearisation files in multi-blade coordinates."""
