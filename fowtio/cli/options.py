@@ -191,8 +191,9 @@ def _words(value: object) -> list[str | Path]:
     if isinstance(value, tuple | list):
         return [word for item in value for word in _words(item)]
     word = f"{value:.15g}" if isinstance(value, float) else str(value)
-    is_path = isinstance(value, str | Path) and os.path.exists(word)
-    return [Path(word).absolute() if is_path else word]
+    # A stem of WAMIT's files or a pattern does not exist, but its folder may.
+    is_path = os.path.exists(word) or os.path.isdir(os.path.dirname(word)) or os.path.isabs(word)
+    return [Path(word).absolute() if is_path and isinstance(value, str | Path) else word]
 
 
 def _is_given(context: typer.Context, name: str) -> bool:

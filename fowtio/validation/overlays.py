@@ -38,7 +38,8 @@ from fowtio.validation.study import StudyValidation
 from fowtio_model.frequencies import in_band
 
 MODEL = "fowtio"
-OVER_WIND, IN_REGULAR_WAVES = "validation_over_wind_speed", "validation_regular_waves"
+OVER_WIND = "validation_over_wind_speed"
+IN_REGULAR_WAVES = "validation_regular_waves"
 _PANELS, _COLUMNS, _HEIGHT = 6, 3, 84
 _POINTS = 36  # of an extracted RAO; more would merge into a line
 _RAO_CAPTION = (

@@ -231,7 +231,7 @@ def _read(study: Study) -> Model:
     model_fields |= _of_deck(deck) if deck else _of_single_files(study, turbine)
     members = study_members(study, modules)
     model_fields["drag"] = drag_members(members, modules.density)
-    # The steps add their notes to these lists. Those on hydrostatics and load cases are shown first.
+    # The steps add their notes to these lists. Those on hydrostatics and load cases come first.
     first_notes: list[str | Alert] = []
     notes: list[str | Alert] = []
     model_fields["hull"] = study_hull(study, modules, turbine.structure, notes)

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from fowtio.atomic import require_writable, write_file
+from fowtio.cli.options import _words
 from fowtio.errors import OutputError
 from fowtio.formats.file_log import logged_files
 from fowtio.formats.text import read_bytes
@@ -157,6 +158,13 @@ def test_a_folder_of_1_1_0_without_a_report_is_cleaned_by_its_workbook(study, tm
     write_document(replace(first, attachments={}), out)
     assert files(out) == {"report.xlsx", "used_inputs/s.fowt", "variants/mine/results.nc"}
     assert "variants/mine/results.nc" in caplog.text
+
+
+def test_the_command_names_stems_and_patterns_without_their_folders(study):
+    folder = study.parents[1]
+    words = _words([str(folder / "wamit" / "hull"), folder / "*" / "*.outb", "m/s", 2.0])
+    provenance = replace(document(study).provenance, command=words)
+    assert provenance.command_line() == '../wamit/hull "../*/*.outb" m/s 2'
 
 
 def test_the_check_of_a_folder_leaves_nothing(tmp_path):

@@ -152,6 +152,13 @@ def test_a_changed_hull_file_keeps_the_rest():
     assert hull_dimensions(path)["mooring.offset"] == (8.0, "%")
 
 
+def test_quoted_keys_and_inline_tables_can_be_varied(tmp_path):
+    file = tmp_path / "a.toml"
+    file.write_text('"draft" = 20\nmooring = { offset = 30 }\n')
+    text = changed_hull(file, {"draft": 21.5, "mooring.offset": 7.0})
+    assert text == '"draft" = 21.5\nmooring = { offset = 7 }\n'
+
+
 def test_a_spar_by_its_dimensions(tmp_path):
     file = tmp_path / "spar.toml"
     # OC3-Hywind, NREL/TP-500-47535
