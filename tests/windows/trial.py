@@ -111,6 +111,7 @@ def test_open_workbook():
     assert process.stdout == ""
     assert workbook.read_bytes() == b"earlier"
     saved = {file.name for file in (workbook.parent / "new_results_1").iterdir()}
+    saved.remove(".report.sha256")
     assert saved == {"report.html", "explorer.html", "results.nc", "results.xlsx", "used_inputs"}
 
 

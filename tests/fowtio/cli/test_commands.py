@@ -206,6 +206,7 @@ def test_run_without_figures_writes_tables_only(finished):
     found, folder, _ = finished
     assert found["files"]
     written = sorted(p for p in folder.rglob("*") if p.is_file())
+    written.remove(folder / ".report.sha256")
     assert sorted(Path(f) for f in found["files"]) == written
     assert not any(p.suffix in (".png", ".svg", ".html") for p in written)
     assert [p.name for p in folder.parent.iterdir()] == ["results"]  # no temporary folder is left
@@ -235,6 +236,7 @@ def test_run_with_figures(cli, trial):
     assert not re.search(r'(src|href)="(?!#|data:|results\.|explorer\.)', text)  # self-contained
     assert '<figure id="system"' in text
     written = {path.name for path in report.parent.iterdir()}
+    written.remove(".report.sha256")
     assert written == {"report.html", "explorer.html", "results.nc", "results.xlsx", "used_inputs"}
 
 

@@ -82,6 +82,7 @@ def test_printed_and_written(cli, tmp_path, oc4_folder):
         assert text in run.out
     names = {p.name for p in (tmp_path / "out").rglob("*") if p.is_file()}
     assert names == {
+        ".tower.sha256",
         "tower.html",
         "tower_modes.png",
         "tower_modes.svg",

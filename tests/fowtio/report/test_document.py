@@ -221,7 +221,7 @@ def test_the_pdf_is_printed_and_a_later_report_removes_it(tmp_path):
     written = write_document(document, tmp_path, figures=False, pdf=True)
     (pdf,) = (file for file in written.files if file.suffix == ".pdf")
     assert len(re.findall(rb"/Type /Page\b", pdf.read_bytes())) == 2  # the cover, and the rest
-    assert sorted(tmp_path.iterdir()) == sorted(written.files)
+    assert set(tmp_path.iterdir()) == {*written.files, tmp_path / ".report.sha256"}
     write_document(document, tmp_path, figures=False)
     assert not pdf.exists()
 

@@ -65,7 +65,7 @@ def folder(oc4, loads, tmp_path_factory):
     written = write_results(results_of(oc4.model, loads), path, images=True, sheets=True)
     assert written
     assert all(p.is_file() for p in written)
-    assert sorted(written) == sorted(p for p in path.rglob("*") if p.is_file())
+    assert {*written, path / ".report.sha256"} == {p for p in path.rglob("*") if p.is_file()}
     return path
 
 
@@ -113,7 +113,8 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
     files = {p.relative_to(tmp_path / "out").as_posix() for p in written}
     assert files == {"results.nc", "results.xlsx", "used_inputs/oc4.fowt"}
     there = {p for p in (tmp_path / "out").rglob("*") if p.is_file()}
-    assert there - set(written) == {tmp_path / "out" / m for m in ("notes.txt", "figures/mine.png")}
+    others = ("notes.txt", "figures/mine.png", ".report.sha256")
+    assert there - set(written) == {tmp_path / "out" / name for name in others}
 
 
 def test_no_states_is_an_error(oc4, tmp_path):

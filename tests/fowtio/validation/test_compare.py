@@ -113,7 +113,8 @@ def test_command_writes_report_and_json(cli, folder, tmp_path):
     found = json.loads(cli(*arguments, "--json").out)
     pitch = found["states"]["storm"]["channels"]["PtfmPitch"]
     assert pitch["new"]["std"] == pytest.approx(1.1 * pitch["old"]["std"])
-    assert {p.name for p in (tmp_path / "out").iterdir()} == {"comparison.html", "comparison.xlsx"}
+    written = {p.name for p in (tmp_path / "out").iterdir()}
+    assert written == {"comparison.html", "comparison.xlsx", ".comparison.sha256"}
     assert (
         "no load case 'calm'; there are white_noise, storm" in cli(*arguments, "--case", "calm").err
     )
