@@ -16,7 +16,7 @@ from fowtio.export.state_space import check as state_space
 from fowtio.lifetime import site_checks
 from fowtio.lifetime.contours.fit_checks import MAX_EXTRAPOLATION
 from fowtio.lifetime.fatigue import basis
-from fowtio.openfast.linearisation import mbc
+from fowtio.multiblade import mbc
 from fowtio.results.checks import (
     conditions,
     equilibrium,

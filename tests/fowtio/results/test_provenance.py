@@ -76,10 +76,8 @@ def test_files_that_change_after_reading_keep_the_checksums_of_what_was_read(stu
         assert str(tmp_path) not in shown
     (copy,) = (out / "used_inputs").iterdir()
     again = fowtio.load(copy.rename(study))
-    assert (again.deck.resolve(), again.cases[0].sea) == (
-        mooring.with_name("oc4.fst"),
-        results.cases[0].sea,
-    )
+    assert again.deck.resolve() == mooring.with_name("oc4.fst")
+    assert (again.settings.frequency_count, again.cases[0].wave_height) == (80, 3)
 
 
 def test_a_moved_folder_repeats_run_without_the_original_files(study, tmp_path, cli, monkeypatch):
