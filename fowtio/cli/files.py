@@ -8,6 +8,7 @@ from typing import Annotated, Any
 import typer
 
 from fowtio.alerts import Alert
+from fowtio.atomic import require_writable
 from fowtio.cli.options import examples, in_groups, number_list, option, presented, refuse_options
 from fowtio.report.document import Bullets, Document, Verbatim
 
@@ -151,6 +152,7 @@ def init(
         )
     if deck is None:
         refuse_options(context, "generic_controller", "it needs --deck")
+    require_writable(folder)
     if hull is not None:
         new = new_study(
             hull,
@@ -231,7 +233,7 @@ def check(
     """
     from fowtio.results.report.check_and_modes import check_document
     from fowtio.results.report.parameters import parameters_document
-    from fowtio.study.building.model import build
+    from fowtio.study.building.model import read_model
     from fowtio.study.building.operating_points import check_study
     from fowtio.study.study_file import load
 
@@ -240,7 +242,7 @@ def check(
         if options:
             raise typer.BadParameter("these options are for single files; a study has its own")
         if parameters:
-            return parameters_document(build(load(path)))
+            return parameters_document(read_model(load(path)))
         if (study := load(path)).farm is not None and not inputs:
             from fowtio.results.report.farm import farm_model_document
 

@@ -122,12 +122,13 @@ def mbc(
     Writes the azimuth-averaged A, B, C, D and M, B, K of each operating point (.mat, .xlsx), and a
     report with the named modes and the remaining periodicity.
     """
-    from fowtio.openfast.linearisation.mbc import mbc
-    from fowtio.openfast.linearisation.report import mbc_document
+    from fowtio.multiblade.mbc import mbc
+    from fowtio.multiblade.report import mbc_document
     from fowtio.report.folder import write_document
 
+    folder = output_folder(out, "mbc")
     document = mbc_document(mbc(files), axis, max_frequency)
-    return write_document(document, output_folder(out, "mbc"), figures=figures, images=images)
+    return write_document(document, folder, figures=figures, images=images)
 
 
 @app.command(

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 import typer
 
-from fowtio.atomic import output_folder, path_inside, remove_files
+from fowtio.atomic import output_folder, path_inside, remove_files, require_writable
 from fowtio.cli.options import (
     CASE,
     FIGURES,
@@ -86,6 +86,7 @@ def contour(
     from fowtio.lifetime.contours.study import open_contours
     from fowtio.report.folder import write_document
 
+    require_writable(out)
     contours = open_contours(
         site,
         return_period,
@@ -238,7 +239,7 @@ def loads(
     from fowtio.parallel import workers
     from fowtio.report.folder import write_document
     from fowtio.results.runner import Work
-    from fowtio.study.building.model import build
+    from fowtio.study.building.model import read_model
     from fowtio.study.design_physics import with_design_physics
     from fowtio.study.load_case_table import LoadCases
     from fowtio.study.study_file import load
@@ -281,7 +282,7 @@ def loads(
     settings = FatigueSettings(**given, broken_lines=broken_lines, as_is=as_is)
 
     study = load(case)
-    model = build(study)
+    model = read_model(study)
     site_data = None if site is None else load_site(site)
     table_cases = read_cases(
         cases or [],

@@ -24,7 +24,7 @@ from fowtio.results.omitted_physics import severe_seas, unmeasured_alerts
 from fowtio.results.runner import FAILED, Job, Work
 from fowtio.results.sensitivities import ranked_inputs
 from fowtio.results.study_results import StudyResults
-from fowtio.study.building.model import build as read_model
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import Study, load
 from fowtio_model.dynamics.settings import Settings
 

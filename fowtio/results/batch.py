@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from fowtio.alerts import has_errors, with_count
-from fowtio.atomic import path_inside, safe_name
+from fowtio.atomic import path_inside, require_writable, safe_name
 from fowtio.cache import content_key, unfinished_folder
 from fowtio.capacity import require_capacity
 from fowtio.errors import CaseError, FowtioError, ModelError, Problem
@@ -123,6 +123,7 @@ def _subfolder(out: Path | None, label: str) -> Path:
 
 def _run(study: Study, folder: Path, options: RunOptions, run: Callable[..., list]) -> Document:
     """Analyse a study or farm, and write its files if any load case has a result."""
+    require_writable(folder)
     results: FarmResults | StudyResults
     explorer_files = {}
     if study.farm is not None:

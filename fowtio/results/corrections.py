@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping
 
 from fowtio.alerts import first_few
 from fowtio.results.case_values import CaseValues
-from fowtio_model.loads.resultants import COMPONENTS, OFFSET
+from fowtio_model.catalogue import is_horizontal_motion
 from fowtio_model.mooring.channels import is_tension
 
 
@@ -14,7 +14,7 @@ def corrected_subject(channels: Collection[str]) -> str:
     others = {name for name in channels if not is_tension([name])}
     if not others:
         return "the tensions"
-    is_offset = others <= {OFFSET, *COMPONENTS[OFFSET]}
+    is_offset = all(map(is_horizontal_motion, others))
     return "the tensions and offsets" if is_offset else "the motions and loads"
 
 

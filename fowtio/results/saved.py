@@ -25,7 +25,9 @@ from fowtio.formats.results import RECORD, read_results, variable, write_netcdf
 from fowtio.lazy import xr
 from fowtio.packing import DAMAGED, by_name, pack, unpack
 from fowtio.progress import log
-from fowtio.report.document import Rows
+from fowtio.report.document import EXPLORER, Rows
+from fowtio.report.provenance import Provenance
+from fowtio.report.used_inputs import USED_INPUTS
 from fowtio.report.serialise import plain
 from fowtio.report.table import Column, Table
 from fowtio.results.case_result import CaseResult
@@ -43,6 +45,7 @@ from fowtio_model.loads.line_tension import CableLoads
 from fowtio_model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics
 from fowtio_model.turbine.aero.aerodynamics import Parked
 
+QTF_FILE = "second_order.12d"
 STORED_CLASSES = by_name(
     *(StudyResults, CaseResult, PointResult, Description, Alert, OmittedPhysics),
     *(LoadCase, Operation, SeaState, WavesOnCurrent, Current, Parked, Shutdown, Settings),
@@ -115,7 +118,8 @@ def load_results(path: str | Path) -> StudyResults:
     if not file.is_file():
         raise FormatError(file, hint="It does not exist. Name a folder that fowtio run wrote.")
     data = read_results(file, with_record=True)
-    results = _of_record(data, file) or _of_variables(data)
+    if (results := _of_record(data, file)) is None:
+        results = _of_variables(data)
     variants = {
         name: _reading(variant, _VariantData(file.absolute().parent / variant_file(name), variant))
         for name, variant in results.variants.items()
@@ -131,11 +135,22 @@ def _of_record(data: xr.Dataset, file: Path) -> StudyResults | None:
     try:
         results = unpack({key: data[name].values for key, name in RECORD.items()}, STORED_CLASSES)
         if _belongs_to(results, data):
+            provenance = _provenance(data, file.absolute().parent)
+            for part in (results, *results.variants.values()):
+                part.known["provenance"] = provenance
             return results
     except DAMAGED:
         pass
     log.warning(f"{file} was changed, or is from a later release; only its variables are read")
     return None
+
+
+def _provenance(data: xr.Dataset, folder: Path) -> Provenance:
+    provenance = Provenance.from_json(data.attrs["provenance"])
+    # A new report cannot write these files again. As its inputs, they stay in the folder.
+    inputs = [*folder.glob(f"{USED_INPUTS}/**/*"), folder / EXPLORER, folder / QTF_FILE]
+    provenance.log.named.update(inputs)
+    return provenance
 
 
 def _belongs_to(results: StudyResults, data: xr.Dataset) -> bool:

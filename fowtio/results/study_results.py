@@ -140,11 +140,9 @@ class StudyResults(Labelled, Analysis):
         """What a report says about the model."""
         return describe(self.model, self.cases, self.point_results, self.case_results)
 
-    @property
+    @kept
     def provenance(self) -> Provenance:
         """The input files, the settings and the command."""
-        if self.read_data:
-            return Provenance.from_json(self.read_data().attrs["provenance"])
         return analysis_provenance(self.analysed)
 
     @cached_property

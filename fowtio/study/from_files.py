@@ -45,7 +45,7 @@ from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.text import read_bytes
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.parts import (
     given,
     is_placeholder,
@@ -289,7 +289,7 @@ def _reproduces_floater(draft: _Draft, mooring: Path) -> bool:
     trial.linearisations = draft.linearisations
     try:
         _add_values(trial)
-        source = source_of(build(trial.study))
+        source = source_of(read_model(trial.study))
     except FowtioError:
         return False
     assert source is not None
@@ -473,17 +473,18 @@ def _whole_deck(draft: _Draft) -> Deck | None:
         )
         return None
     calls_library = deck.servodyn and "library" in deck.servodyn.controller
-    lacks_files = (
-        (deck.hydrodyn and deck.hydrodyn.lacks_coefficients)
-        or (files.get("aerodyn") and deck.blade_error)
-        or (files.get("servodyn") and not deck.servodyn)
-        or (files.get("controller") and calls_library and not deck.can_operate)
-    )
     # Linearisations give the turbine, but only a deck has the controllers that need no file.
-    adds_controller = (
+    only_deck_controls = (
         deck.has_controller and draft.has_free_generator and not files.get("controller")
     )
-    return None if lacks_files or (draft.entries and not adds_controller) else deck
+    single_files_add = {
+        "coefficients": deck.hydrodyn and deck.hydrodyn.lacks_coefficients,
+        "blades": files.get("aerodyn") and deck.blade_error,
+        "ServoDyn": files.get("servodyn") and not deck.servodyn,
+        "controller": files.get("controller") and calls_library and not deck.can_operate,
+        "linearisations": draft.entries and not only_deck_controls,
+    }
+    return None if any(single_files_add.values()) else deck
 
 
 def _unused_drift_files(draft: _Draft) -> Iterator[Alert]:
@@ -675,7 +676,7 @@ def _add_estimated_depth(draft: _Draft) -> list[str]:
     trial = replace(study, parts=replace(study.parts, depth=of_waves), linearisations=calm)
     depth = None
     with suppress(FowtioError):
-        depth = balanced_depth(build(trial), mooring)
+        depth = balanced_depth(read_model(trial), mooring)
     if depth is None:
         return [f"the excitation in long waves suggests a depth of about {of_waves:.0f} m"]
     source = (

@@ -10,12 +10,13 @@ from typing import Any, overload
 
 from fowtio.analysis.load_case_points import Analysis, OperatingPoints
 from fowtio.analysis.model import Model
+from fowtio.atomic import require_writable
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.file_log import logged_command
 from fowtio.formats.series.read import SeriesSource
 from fowtio.progress import Progress, entry_point
 from fowtio.report.folder import write_document
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.study.study_file import Study, load
@@ -116,11 +117,12 @@ def validate(
         if folder is not None:
             raise TypeError("a report is written for files or a whole study, not for one Reference")
         if not isinstance(model, Model | OperatingPoints | Analysis):
-            model = build(model if isinstance(model, Study) else load(model))
+            model = read_model(model if isinstance(model, Study) else load(model))
         return validate_reference(model, records, quadratic_drag=quadratic_drag, series=series)
     if series is not None:
         raise TypeError("series replaces the files of one Reference; pass that as records")
 
+    require_writable(folder)
     study, changed = _study_of(model)
     options: dict[str, Any] = {"quadratic_drag": quadratic_drag, "causes": causes, "jobs": jobs}
     if records is None:

@@ -20,7 +20,7 @@ from fowtio.analysis.load_case_points import (
     assemble_model,
 )
 from fowtio.analysis.model import Model
-from fowtio.atomic import atomic_folder, path_inside
+from fowtio.atomic import atomic_folder, path_inside, require_writable
 from fowtio.errors import ModelError
 from fowtio.export.fmu.archive import add_accuracy, write_fmu
 from fowtio.export.fmu.blade_pitch import PITCH_OFFSETS
@@ -48,7 +48,7 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import all_alerts
 from fowtio.results.checks.rotor import substitute_alerts
 from fowtio.results.inputs import provenance_of
-from fowtio.study.building.model import build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import load
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.dofs import reindex
@@ -221,6 +221,7 @@ def export_fmu(
     if check:
         need_fmpy()
 
+    require_writable(_target(Path(path), "model").parent)
     operating_points = _operating_points(model, moving_base="motion" in (inputs or ()))
     source = operating_points.model.source
     path = _target(Path(path), source.study.path.stem if source else "model")
@@ -352,7 +353,7 @@ def export_study(study: Path, path: Path | None = None, **options: Any) -> Expor
     path : Path, optional
         As in `export_fmu`, by default named after the study.
     """
-    model = build(load(study))
+    model = read_model(load(study))
     return export_fmu(model, path or path_inside(".", f"{study.stem}.fmu"), **options)
 
 

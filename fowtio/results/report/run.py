@@ -20,6 +20,7 @@ from fowtio.alerts import (
     with_count,
 )
 from fowtio.analysis.load_case import water_labels
+from fowtio.atomic import require_writable
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.hydro.wamit_qtf import write_member_drift
 from fowtio.progress import Progress, entry_point
@@ -41,7 +42,7 @@ from fowtio.results.omitted_physics import (
 from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.variants import with_variants
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.saved import write_study_netcdf
+from fowtio.results.saved import QTF_FILE, write_study_netcdf
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import cable_data, cable_table
 from fowtio_model.conventions import dof_unit
@@ -119,6 +120,7 @@ def write_results(
         raise ValueError("there are no results to write: no load cases were solved")
     if with_inputs and results.read_data:
         raise ModelError("saved results do not hold their input files; omit with_inputs")
+    require_writable(folder)
     document = run_document(results.with_omitted_physics(), sheets=sheets)
     if not report:
         document = replace(document, cover=None)
@@ -198,7 +200,7 @@ def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None
     is_kept = highest.case is max(results.cases, key=lambda case: case.wave_height)
     drift = highest.spectral.drift if is_kept else highest.solution.drift
     write = drift and partial(write_member_drift, drift, results.model.hydro)
-    return {"second_order.12d": write} if write else {}
+    return {QTF_FILE: write} if write else {}
 
 
 def _drawings(results: StudyResults) -> Iterator[Drawing]:
