@@ -22,7 +22,6 @@ from hypothesis import HealthCheck, settings
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.frequencies import load_case_grid
-from fowtio.results.case_result import LabelledResult
 from fowtio.study.building.operating_points import assemble_study
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.force import ConstantMatrices
@@ -30,6 +29,7 @@ from fowtio_model.hydro.coefficients import HydroCoefficients
 from fowtio_model.hydro.drag.elements import DragMembers, no_drag
 from fowtio_model.system.assemble import assemble
 from fowtio_model.turbine.structure.turbine import TurbineMatrices
+from tests.support.models import results_of
 from validation.tools.third_party import MANIFEST, SHARED
 
 # No test may depend on the speed of the machine.
@@ -135,8 +135,14 @@ def oc4_omega(oc4):
 
 @pytest.fixture(scope="session")
 def oc4_loads(oc4):
-    """Loads and statistics of the states of the embedded study, by name."""
-    return {item.case.name: LabelledResult.of(item) for item in solve_cases(oc4)}
+    """The solutions of the load cases of the embedded study, by name."""
+    return {item.case.name: item for item in solve_cases(oc4)}
+
+
+@pytest.fixture(scope="session")
+def oc4_results(oc4_loads):
+    """Those solutions as `fowtio.analyse` returns them."""
+    return results_of(oc4_loads.values())
 
 
 @pytest.fixture(scope="session")

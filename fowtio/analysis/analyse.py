@@ -30,7 +30,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.point_system import with_rotor
 from fowtio.analysis.refinement import solve_accurately
-from fowtio.analysis.results import LoadCaseResult, Results
+from fowtio.analysis.results import CaseSolution, Results
 from fowtio.analysis.solved import SolvedBatch
 from fowtio.progress import log
 from fowtio_model.dynamics.excitation import Excitation
@@ -39,7 +39,7 @@ from fowtio_model.system.closed_loop import RotorSimulation
 from fowtio_model.system.response import Response, solve
 
 
-def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
+def solve_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
     """Solve each load case about its own operating point, independently of the others.
 
     Raises
@@ -53,7 +53,7 @@ def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Resu
 
 
 def solve_cases(points: OperatingPoints, cases: Sequence[LoadCase] | None = None) -> Results:
-    """Return the results of the load cases of operating points, or of others; see `analyse`."""
+    """Return the results of the load cases of operating points, or of others; see `solve_model`."""
     if cases is not None:
         points = points.with_cases(cases)
     by_case = {result.case: result for result in iter_results(points)}
@@ -68,7 +68,7 @@ def solve_cases(points: OperatingPoints, cases: Sequence[LoadCase] | None = None
 
 def iter_results(
     points: OperatingPoints, observe: LockedRotorObserver | None = None
-) -> Iterator[LoadCaseResult]:
+) -> Iterator[CaseSolution]:
     """Yield the results batch by batch, not in the order of the load cases, and retain none.
 
     Before a result is yielded, `observe` gets each of the locked rotors that its extremes cover.

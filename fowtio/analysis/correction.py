@@ -18,7 +18,7 @@ from fowtio.analysis.linear_range import (
     largest_offset,
     nonlinearities,
 )
-from fowtio.analysis.results import Correction, LoadCaseResult, Nonlinearity
+from fowtio.analysis.results import CaseSolution, Correction, Nonlinearity
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
@@ -40,7 +40,7 @@ _MOST_FAILURES = 0.5  # share of the records; the others are still better than t
 _DIVERGED = "the iteration of the nonlinear records does not converge"
 
 
-def corrected(result: LoadCaseResult) -> LoadCaseResult:
+def corrected(result: CaseSolution) -> CaseSolution:
     """Return a linear result, with the statistics of nonlinear records where it needs them.
 
     What cannot be corrected remains among the `nonlinearities` of the result.
@@ -84,7 +84,7 @@ def corrected(result: LoadCaseResult) -> LoadCaseResult:
 
 
 def _counted(
-    result: LoadCaseResult, effects: Sequence[Nonlinearity]
+    result: CaseSolution, effects: Sequence[Nonlinearity]
 ) -> tuple[Statistics | None, int, int]:
     """Simulate the cheapest records that have some effects, and count the channels they change.
 
@@ -131,7 +131,7 @@ def _counted(
     return _statistics(result, linear, by_channel, step), len(records), failed
 
 
-def _stretches(result: LoadCaseResult, count: int, duration: float) -> np.ndarray:
+def _stretches(result: CaseSolution, count: int, duration: float) -> np.ndarray:
     """Return factors (count,) near 1 on the duration [s] of periodic records.
 
     A resonance can be narrower than the spacing of the harmonics. Records of one duration would
@@ -144,14 +144,14 @@ def _stretches(result: LoadCaseResult, count: int, duration: float) -> np.ndarra
     return 1 + (midpoints(np.linspace(-0.5, 0.5, count + 1)) / max(cycles, _FEWEST_CYCLES))
 
 
-def _covers_azimuths(result: LoadCaseResult) -> bool:
+def _covers_azimuths(result: CaseSolution) -> bool:
     """Return whether the rotor stands still at an unknown azimuth."""
     parked = result.point.operation.parked
     return parked is not None and not parked.turns and parked.azimuth is None
 
 
 def _statistics(
-    result: LoadCaseResult, linear: Statistics, series: dict[str, np.ndarray], step: float
+    result: CaseSolution, linear: Statistics, series: dict[str, np.ndarray], step: float
 ) -> Statistics:
     """Return the `counted_statistics`, whose extremes cover an unknown azimuth."""
     uncentred = counted_statistics(linear, series, step)

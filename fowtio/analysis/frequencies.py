@@ -47,8 +47,10 @@ def resonances(point: OperatingPoint) -> dict[str, float]:
     limit = _HIGHEST_MODE * point.system.hydro.frequency_scale
     modes = zip(point.modes.names, point.modes.frequency, strict=True)
     by_name = {name: float(omega) for name, omega in modes if omega < limit}
-    if isinstance(point.rotor, RotorSensitivity):
-        by_name |= {f"{n}P": omega for n, omega in enumerate(point.rotor.harmonics, 1) if omega > 0}
+    if isinstance(point.wind_sampling, RotorSensitivity):
+        by_name |= {
+            f"{n}P": omega for n, omega in enumerate(point.wind_sampling.harmonics, 1) if omega > 0
+        }
     return by_name
 
 

@@ -9,7 +9,7 @@ from itertools import compress
 import numpy as np
 
 from fowtio.alerts import WARNING_EFFECT
-from fowtio.analysis.results import LoadCaseResult, Nonlinearity
+from fowtio.analysis.results import CaseSolution, Nonlinearity
 from fowtio_model.catalogue import is_horizontal_motion
 from fowtio_model.loads.line_tension import shape_effects
 from fowtio_model.loads.non_gaussian import channel_shape
@@ -30,7 +30,7 @@ _SKEWED_TENSION = 2 / 3  # skewness; above it, linear DELs are about a tenth too
 
 
 def nonlinearities(
-    result: LoadCaseResult, kinds: Sequence[str] = (ROTATION, LARGE_OFFSETS, TAUT, SHAPE)
+    result: CaseSolution, kinds: Sequence[str] = (ROTATION, LARGE_OFFSETS, TAUT, SHAPE)
 ) -> tuple[Nonlinearity, ...]:
     """Return the effects of some kinds that the linear statistics of a load case lack."""
     if result.known_nonlinearities is not None:
@@ -44,38 +44,38 @@ def nonlinearities(
     return tuple(effect for kind in kinds for effect in searches[kind](result))
 
 
-def largest_angles(result: LoadCaseResult) -> dict[str, float]:
+def largest_angles(result: CaseSolution) -> dict[str, float]:
     """Return the expected maxima of "heel" and "yaw" [deg]."""
     heel = _largest_magnitude(result, HEEL)
     return {"heel": np.degrees(heel), "yaw": np.degrees(result.largest.get("PtfmYaw", 0.0))}
 
 
-def largest_offset(result: LoadCaseResult) -> float:
+def largest_offset(result: CaseSolution) -> float:
     """Return the expected maximum of the horizontal offset [m]."""
     return _largest_magnitude(result, OFFSET)
 
 
-def _largest_magnitude(result: LoadCaseResult, vector: str) -> float:
+def _largest_magnitude(result: CaseSolution, vector: str) -> float:
     """Return the maximum of a resultant; the variants of a sweep have only its components."""
     largest = result.largest
     return max(largest.get(name, 0.0) for name in (vector, *COMPONENTS[vector]))
 
 
-def _of_moorings(result: LoadCaseResult) -> tuple[str, ...]:
+def _of_moorings(result: CaseSolution) -> tuple[str, ...]:
     """Return the tensions and the horizontal motions of platform and points."""
     names = result.all_statistics.names
     follows_lines = is_tension(names) | list(map(is_horizontal_motion, names))
     return tuple(compress(names, follows_lines))
 
 
-def _varies(result: LoadCaseResult, channels: Sequence[str], limit: float) -> bool:
+def _varies(result: CaseSolution, channels: Sequence[str], limit: float) -> bool:
     """Return whether a motion near its limit is more than that of the equilibrium."""
     statistics = result.all_statistics
     deviations = np.maximum(statistics.extreme, statistics.extreme_below)
     return bool((deviations[np.isin(statistics.names, channels)] > _VARYING * limit).any())
 
 
-def _large_rotations(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+def _large_rotations(result: CaseSolution) -> Iterator[Nonlinearity]:
     angles = largest_angles(result)
     large = [f"{name} of {size:.0f}°" for name, size in angles.items() if size > LARGE_ANGLE]
     if large and _varies(result, [*COMPONENTS[HEEL], "PtfmYaw"], np.radians(LARGE_ANGLE)):
@@ -83,14 +83,14 @@ def _large_rotations(result: LoadCaseResult) -> Iterator[Nonlinearity]:
         yield Nonlinearity(ROTATION, cause, result.all_statistics.names, max(angles.values()))
 
 
-def _large_offsets(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+def _large_offsets(result: CaseSolution) -> Iterator[Nonlinearity]:
     depth, offset = result.model.depth, largest_offset(result)
     if offset > LARGE_OFFSET * depth and _varies(result, COMPONENTS[OFFSET], LARGE_OFFSET * depth):
         cause = f"the floater reaches an offset of {offset:.0f} m in {depth:g} m of water"
         yield Nonlinearity(LARGE_OFFSETS, cause, _of_moorings(result), offset)
 
 
-def _taut_lines(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+def _taut_lines(result: CaseSolution) -> Iterator[Nonlinearity]:
     """Yield a line that is taut at the extreme offset, in rare large ones or in usual ones."""
     mooring, restoring = result.point.system.mooring, result.response.restoring
     if mooring is None or restoring is None:
@@ -105,7 +105,7 @@ def _taut_lines(result: LoadCaseResult) -> Iterator[Nonlinearity]:
     shortfall = tension_shortfall(mooring, restoring, tensions, dynamic=is_dynamic)
     # In operation, a few large offsets can dominate the damage. The linear DEL lacks that if the
     # line causes most of the skewness, rather than the thrust.
-    skewness = tensions.skewness * (result.rotor is not None)
+    skewness = tensions.skewness * (result.rotor_simulation is not None)
     if skewness.max() > _SKEWED_TENSION:
         outputs = result.point.outputs.select(upper)
         of_line, _ = channel_shape(outputs, result.response, tensions.std**2)
@@ -122,7 +122,7 @@ def _taut_lines(result: LoadCaseResult) -> Iterator[Nonlinearity]:
     yield Nonlinearity(TAUT, cause, _of_moorings(result), max(shortfall.max(), 0.0))
 
 
-def _changing_shapes(result: LoadCaseResult) -> Iterator[Nonlinearity]:
+def _changing_shapes(result: CaseSolution) -> Iterator[Nonlinearity]:
     """Yield the dynamic catenary whose shape changes most, of those with and without a remedy."""
     mooring = result.point.system.mooring
     if mooring is None or result.response.lines is None or result.mooring is None:

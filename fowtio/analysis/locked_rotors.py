@@ -15,13 +15,13 @@ import numpy as np
 from fowtio.analysis.batches import Batch
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio_model.loads.statistics import Statistics, statistics
 from fowtio_model.turbine.aero.aerodynamics import Parked
 
 ROTOR_POSITIONS = 4  # of a parked rotor at an unknown azimuth; a blade then stands every 30°
 
-LockedRotorObserver = Callable[[LoadCase, LoadCaseResult], None]
+LockedRotorObserver = Callable[[LoadCase, CaseSolution], None]
 """Takes a load case at an unknown azimuth, and the result of one of its locked rotors."""
 
 
@@ -44,7 +44,7 @@ def locked_rotors(point: OperatingPoint) -> list[Parked]:
     return [replace(parked, azimuth=first_azimuth + k * step) for k in range(ROTOR_POSITIONS)]
 
 
-def of_each_blade(item: LoadCaseResult) -> list[Statistics]:
+def of_each_blade(item: CaseSolution) -> list[Statistics]:
     """Return the statistics of a locked rotor, and of its other blades under blade 1's names."""
     if not (blades := item.point.other_blades).names:
         return [item.all_statistics]
@@ -61,11 +61,11 @@ def locked_rotor_cases(batch: Batch) -> dict[LoadCase, LoadCase]:
 
 
 def covering_locked_rotors(
-    averaged: Iterable[LoadCaseResult],
-    locked: Iterable[LoadCaseResult],
+    averaged: Iterable[CaseSolution],
+    locked: Iterable[CaseSolution],
     originals: Mapping[LoadCase, LoadCase],
     observe: LockedRotorObserver | None = None,
-) -> Iterator[LoadCaseResult]:
+) -> Iterator[CaseSolution]:
     """Widen the extremes of azimuth-averaged results to those of each blade of locked rotors.
 
     `originals` maps each load case with a locked rotor to the averaged one that it belongs to.

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.solved import point_statistics
 from fowtio_model.hull.stress import LOADS, POINTS, stress_channels
 from fowtio_model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_mean, join_outputs
@@ -31,7 +31,7 @@ class _StressChannels(NamedTuple):
     factors: np.ndarray
 
 
-def member_stresses(result: LoadCaseResult) -> Statistics | None:
+def member_stresses(result: CaseSolution) -> Statistics | None:
     """Return the statistics of the stresses [Pa] at the ends of the tubes and boxes of a hull.
 
     The DELs are those of Dirlik's method. The result is None for a rigid hull or one without these.
@@ -46,7 +46,7 @@ def member_stresses(result: LoadCaseResult) -> Statistics | None:
     return join([hot_spots, gaussian.select(order[_HOT_SPOTS:])]).select(gaussian.names)
 
 
-def _gaussian_statistics(result: LoadCaseResult, channels: _StressChannels) -> Statistics:
+def _gaussian_statistics(result: CaseSolution, channels: _StressChannels) -> Statistics:
     """Return the statistics of all stresses, from the cross moments of each end's three loads."""
     loads, stresses, factors = channels
     response, ends = result.response, len(loads.names) // LOADS
@@ -62,15 +62,17 @@ def _gaussian_statistics(result: LoadCaseResult, channels: _StressChannels) -> S
     return with_periodic(random, periodic and periodic.combined(factors))
 
 
-def _statistics_of(result: LoadCaseResult, stresses: LinearOutputs) -> Statistics:
+def _statistics_of(result: CaseSolution, stresses: LinearOutputs) -> Statistics:
     """Return the statistics of some stresses, by the methods of all other channels."""
     # Those of a controlled turbine need the signals of its rotor. Only their constant matrices are
     # kept, without the terms that depend on the frequency or on the response.
-    signals = result.point.outputs.select(ROTOR_CHANNELS if result.rotor else [])
+    signals = result.point.outputs.select(ROTOR_CHANNELS if result.rotor_simulation else [])
     signals = replace(signals, lag=None, in_response=())
     point = _with_outputs(result.point, join_outputs([signals, stresses]))
     settings = replace(result.settings, del_method="dirlik")
-    return point_statistics(point, result.response, settings, result.rotor).select(stresses.names)
+    return point_statistics(point, result.response, settings, result.rotor_simulation).select(
+        stresses.names
+    )
 
 
 def _with_outputs(point: OperatingPoint, outputs: LinearOutputs) -> OperatingPoint:

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, Literal, NamedTuple, Protocol
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio.alerts import require_plausible, with_count
 from fowtio.analysis import validity
@@ -149,13 +149,13 @@ class ModelOptions:
 class BallastedHull(Protocol):
     """What the analysis knows of a designed hull. The design tool's `Hull` has all of it."""
 
-    def reballasted(self, platform: RigidBody, load: float, moment: NDArray) -> RigidBody:
+    def reballasted(self, platform: RigidBody, load: float, moment: np.ndarray) -> RigidBody:
         """Return a platform that keeps draft and trim under a mass [kg] with moments (2,) [kg m].
 
         Raises ValueError if the ballast cannot make up for the load.
         """
 
-    def free_surface_stiffness(self, platform: RigidBody, gravity: float) -> NDArray:
+    def free_surface_stiffness(self, platform: RigidBody, gravity: float) -> np.ndarray:
         """Return the stiffness (6, 6) of the slack water in the ballast of a platform."""
 
 
@@ -179,11 +179,11 @@ class ModelProvenance(StudyProvenance, Protocol):
         """The file of the moorings."""
 
     @property
-    def tower_base_tube(self) -> NDArray | None:
+    def tower_base_tube(self) -> np.ndarray | None:
         """Diameter and wall at the tower base [m], if the study gives them."""
 
     @property
-    def ballast_stiffness(self) -> NDArray | float:
+    def ballast_stiffness(self) -> np.ndarray | float:
         """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
 
     @property
@@ -191,7 +191,7 @@ class ModelProvenance(StudyProvenance, Protocol):
         """The masses that HydroDyn adds to the platform."""
 
     @property
-    def body_points(self) -> list[NDArray]:
+    def body_points(self) -> list[np.ndarray]:
         """The reference points (3,) of the potential-flow bodies [m]."""
 
     def stated_body(self, part: str) -> RigidBody | None:
@@ -303,8 +303,8 @@ class Model:
     rotor: Rotor
     hydro: HydroCoefficients
     drag: DragMembers = field(default_factory=no_drag)
-    quadratic_damping: NDArray = field(default_factory=lambda: np.zeros((6, 6)))
-    quadratic_motion: NDArray = field(default_factory=lambda: np.eye(6))
+    quadratic_damping: np.ndarray = field(default_factory=lambda: np.zeros((6, 6)))
+    quadratic_motion: np.ndarray = field(default_factory=lambda: np.eye(6))
     additional: ConstantMatrices | None = None
     hull: ElasticHull | None = None
     base_modes: BaseModes | None = None
@@ -314,9 +314,9 @@ class Model:
     drift_members: DriftMembers | None = None
     surface_drag: SurfaceDrag | None = None
     dampers: tuple[Damper, ...] = ()
-    accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
-    reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
-    locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
+    accelerometer: np.ndarray = field(default_factory=lambda: np.zeros(3))
+    reference_point: np.ndarray = field(default_factory=lambda: np.zeros(3))
+    locked_offset: np.ndarray = field(default_factory=lambda: np.zeros(6))
     moving_base: bool = False
     equivalent_structure: bool = False
     aerodynamics: Aerodynamics | None = None
@@ -536,7 +536,7 @@ class Model:
             aerodynamics = aerodynamics.on_tower(self.tower, tower, tube)
         return replace(floater, tower=tower, aerodynamics=aerodynamics)
 
-    def _reballasted(self, load: float, moment: NDArray) -> Model:
+    def _reballasted(self, load: float, moment: np.ndarray) -> Model:
         """Return a copy whose designed hull carries a further load; see `BallastedHull`."""
         assert self.designed_hull is not None
         changed = replace(
@@ -572,14 +572,14 @@ class Model:
             return self
 
     @property
-    def _free_surface_stiffness(self) -> NDArray:
+    def _free_surface_stiffness(self) -> np.ndarray:
         """The stiffness (6, 6) of the slack compartments of a designed hull."""
         if self.designed_hull is None:
             return np.zeros((6, 6))
         return self.designed_hull.free_surface_stiffness(self.platform, self.gravity)
 
     @property
-    def _support_stiffness(self) -> NDArray | None:
+    def _support_stiffness(self) -> np.ndarray | None:
         """The stiffness (6, 6) of buoyancy and moorings at rest; None for a fixed platform."""
         if self.dofs != ALL_DOFS and not {"surge", "pitch"} & set(self.dofs):
             return None
@@ -763,19 +763,19 @@ class Model:
         return () if self.tower_in_subdyn else ("TwrBsMyt", "TwrBsMxt")
 
     @property
-    def rigid_mass(self) -> NDArray:
+    def rigid_mass(self) -> np.ndarray:
         """The mass matrix (6, 6) of platform and turbine about the origin, without dampers."""
         turbine = structural_matrices(self.structure, (), np.zeros(0))
         platform, _, _ = platform_matrices(self.platform, self.gravity)
         return platform + mounted(turbine, self.structure.frame()).mass
 
     @property
-    def rigid_stiffness(self) -> NDArray:
+    def rigid_stiffness(self) -> np.ndarray:
         """The stiffness (6, 6) of buoyancy and weight about the origin, without moorings."""
         return self.hydro.hydrostatic_stiffness + weight_of(self.rigid_mass, self.gravity)
 
     @property
-    def metacentric_heights(self) -> NDArray:
+    def metacentric_heights(self) -> np.ndarray:
         """GM in roll and pitch [m]; see `metacentric_height`."""
         return np.diag(self._metacentric_tensor)
 
@@ -788,7 +788,7 @@ class Model:
         return float(np.linalg.eigvalsh(self._metacentric_tensor)[0])
 
     @property
-    def _metacentric_tensor(self) -> NDArray:
+    def _metacentric_tensor(self) -> np.ndarray:
         tilt = tilt_stiffness(self.rigid_stiffness + self._free_surface_stiffness)
         if self.mooring is not None:
             pull, height = line_pull(self.mooring, mooring_state(self.mooring, np.zeros(6)))

@@ -83,7 +83,7 @@ class OperatingPoint:
         Mean wind speed at hub height [m/s].
     operation : Operation
         Wind, current and state of the rotor.
-    rotor : RotorSensitivity or None
+    wind_sampling : RotorSensitivity or None
         How the rotor samples the wind; None without wind.
     outputs : LinearOutputs
         Standard channels.
@@ -112,7 +112,7 @@ class OperatingPoint:
     wind_speed: float
     operation: Operation
     turbine: TurbineMatrices
-    rotor: RotorSensitivity | ParkedSensitivity | None
+    wind_sampling: RotorSensitivity | ParkedSensitivity | None
     system: System
     mean: MeanPosition
     outputs: LinearOutputs
@@ -162,7 +162,9 @@ class OperatingPoint:
         """Return the limits (2, channels) that the controller sets; infinite where it has none."""
         known = {}
         if self.controlled is not None:
-            known = dict(zip(ROTOR_CHANNELS, self.controlled.rotor.limits.T, strict=True))
+            known = dict(
+                zip(ROTOR_CHANNELS, self.controlled.rotor_and_controller.limits.T, strict=True)
+            )
         return np.transpose([known.get(name, (-np.inf, np.inf)) for name in names])
 
     @cached_property
@@ -200,7 +202,9 @@ class OperatingPoint:
         if self.controlled is None:
             return system_matrices(self.system, self.mean)
         speed, pitch = (self.mean_offset[name] for name in ("rotor_speed", "blade_pitch"))
-        rotor = rotor_derivatives(self.controlled.rotor.performance, self.wind_speed, speed, pitch)
+        rotor = rotor_derivatives(
+            self.controlled.rotor_and_controller.performance, self.wind_speed, speed, pitch
+        )
         return system_matrices(self.system, self.mean, rotor.thrust_wind)
 
     @property
@@ -210,11 +214,13 @@ class OperatingPoint:
         wind = self.controlled.in_wind
         system = self.system
         # A turbine that can be displaced is linearised at its heel, so its wind is already correct.
-        if self.mounted_turbine.linearise_at or system.rotor is None:
+        if self.mounted_turbine.linearise_at or system.rotor_response is None:
             return wind
         linearised_at = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
         # The platform pitch adds to the shaft tilt, which changes the wind along the shaft.
-        factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised_at)
+        factor = system.rotor_response.nacelle.axial_wind(
+            system.dofs, self.mean.offset - linearised_at
+        )
         return replace(wind, speed=factor * wind.speed, wind_factor=factor * wind.wind_factor)
 
     def excitation(
@@ -443,15 +449,15 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
 
     controlled = turbine_point.controlled
     # The rotor response of the system also includes the modes of an elastic hull.
-    if controlled is not None and system.rotor is not None:
-        controlled = replace(controlled, response=system.rotor)
+    if controlled is not None and system.rotor_response is not None:
+        controlled = replace(controlled, response=system.rotor_response)
     # The cosine and sine parts of the blade loads, and the other blades' loads, are kept apart.
     standard_names = [name for name in outputs.names if name not in CYCLIC_ROWS + OTHER_BLADES]
     return OperatingPoint(
         wind_speed=operation.wind_speed,
         operation=operation,
         turbine=system.turbine,
-        rotor=system.turbine.sampling,
+        wind_sampling=system.turbine.sampling,
         system=system,
         mean=mean,
         outputs=outputs.select(standard_names),

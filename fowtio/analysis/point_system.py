@@ -21,7 +21,7 @@ def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | Non
         assert point.controlled is not None
         # The simulation on the moving floater corrects the means that a fixed hub gave.
         change = rotor.signals.mean - point.controlled.means
-        system = replace(system, rotor=replace(rotor.response, mean_change=change))
+        system = replace(system, rotor_response=replace(rotor.response, mean_change=change))
     if damping := added_damping(model, point):
         system = replace(system, parts=(*system.parts, widen(damping, system.dofs)))
     return system

@@ -19,7 +19,7 @@ from fowtio.analysis.frequencies import (
     needs_refinement,
 )
 from fowtio.analysis.load_case import LoadCase, case_label
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.solved import SolvedBatch
 from fowtio.errors import ModelError
 from fowtio_model.frequencies import Peak
@@ -28,7 +28,7 @@ from fowtio_model.system.response import Response
 Solver = Callable[[Batch], SolvedBatch]
 
 
-def solve_accurately(solve: Solver, batch: Batch) -> Iterator[LoadCaseResult]:
+def solve_accurately(solve: Solver, batch: Batch) -> Iterator[CaseSolution]:
     """Yield the results of a batch. `solve` solves one once, on its frequency grid.
 
     A load case whose spectra have peaks that this grid does not resolve gets a finer one. Only its
@@ -71,7 +71,7 @@ def _with_resolved_lines(solve: Solver, batch: Batch) -> Iterator[SolvedBatch]:
 
 def _converged_results(
     solve: Solver, solved: SolvedBatch, is_alone: bool
-) -> Iterator[LoadCaseResult]:
+) -> Iterator[CaseSolution]:
     """Yield the results of a solution, or of a finer one where its spectra need that."""
     is_resolved = np.array([not peaks for peaks in solved.peaks])
     if is_resolved.any():

@@ -80,7 +80,7 @@ class Correction:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class LoadCaseResult:
+class CaseSolution:
     """The result of one load case, which depends only on `model`, `case` and `settings`.
 
     Attributes
@@ -95,7 +95,7 @@ class LoadCaseResult:
         The difference-frequency QTF that was used.
     refined_peaks, unresolved_peaks : tuple of Peak
         The peaks at which the grid has further frequencies, and those that it still misses.
-    rotor : RotorSimulation or None
+    rotor_simulation : RotorSimulation or None
         None without a controller, and in a steady wind in which the tangent of the rotor holds.
     correction : Correction or None
         None if all statistics are linear. Transfer functions and spectra always are.
@@ -114,7 +114,7 @@ class LoadCaseResult:
     drift: QTF | None = None
     refined_peaks: tuple[Peak, ...] = ()
     unresolved_peaks: tuple[Peak, ...] = ()
-    rotor: RotorSimulation | None = None
+    rotor_simulation: RotorSimulation | None = None
     correction: Correction | None = None
     known_nonlinearities: tuple[Nonlinearity, ...] | None = None
     known_spectra: ChannelSpectra | None = None
@@ -155,7 +155,7 @@ class LoadCaseResult:
         The channels of a simulated rotor are scaled to the variance of that simulation.
         """
         from_waves, from_wind = spectra_by_cause(self.channels, self.response)
-        if self.rotor is None:
+        if self.rotor_simulation is None:
             return from_waves, from_wind
         names = self.channels.names
         linear = integration_weights(self.omega) @ (from_waves + from_wind)
@@ -228,17 +228,17 @@ class LoadCaseResult:
 class Results(OperatingPoints):
     """The results of load cases, by position (`results[0]`) or by name (`results["storm"]`)."""
 
-    case_results: tuple[LoadCaseResult, ...]
+    case_results: tuple[CaseSolution, ...]
 
     __repr__ = brief_repr
 
     def __len__(self) -> int:
         return len(self.case_results)
 
-    def __iter__(self) -> Iterator[LoadCaseResult]:
+    def __iter__(self) -> Iterator[CaseSolution]:
         return iter(self.case_results)
 
-    def __getitem__(self, key: int | str) -> LoadCaseResult:
+    def __getitem__(self, key: int | str) -> CaseSolution:
         return self.case_results[position_of(key, [item.case.name for item in self.case_results])]
 
     @cached_property

@@ -101,7 +101,7 @@ class RotorSimulator:
         The hub velocity is rounded, so that similar load cases can share one rotor simulation. The
         result is None if the reference sea would be over twice as high as the given `seas`.
         """
-        rotor = self.controlled.rotor
+        rotor = self.controlled.rotor_and_controller
         hydro = self.point.system.hydro
 
         # The σ of the hub velocity is divided into levels of equal width. The target is the root
@@ -137,7 +137,7 @@ class RotorSimulator:
 
     def beyond_tangent(self, seas_of_cases: Sequence[Sequence[SeaState]]) -> Iterator[bool]:
         """Yield for the seas of each load case whether the tangent fails in one record of them."""
-        step = STEP * self.controlled.rotor.time_scale
+        step = STEP * self.controlled.rotor_and_controller.time_scale
         harmonics = fourier.harmonics(STEPS, step)
         for start in range(0, len(seas_of_cases), _TRIED_TOGETHER):
             batch = seas_of_cases[start : start + _TRIED_TOGETHER]
@@ -195,8 +195,8 @@ class RotorSimulator:
 
     @property
     def _at_rest(self) -> RotorResponse:
-        assert self.point.system.rotor is not None
-        return self.point.system.rotor
+        assert self.point.system.rotor_response is not None
+        return self.point.system.rotor_response
 
     def simulate(self, seas: Sequence[SeaState]) -> RotorSimulation:
         """Simulate the rotor on the floater in the first-order waves of given seas."""
@@ -226,7 +226,7 @@ class RotorSimulator:
         drag = linear_drag_model(self.model.options.drag_model)
 
         def solve_with(rotor: RotorResponse) -> Response:
-            system = replace(point.system, rotor=rotor)
+            system = replace(point.system, rotor_response=rotor)
             return solve(system, point.mean, excitation, settings, drag=drag)
 
         wind = point.rotor_in_wind

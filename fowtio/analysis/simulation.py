@@ -16,7 +16,7 @@ import scipy
 from fowtio.analysis.equations import hydro_loads
 from fowtio.analysis.load_case import case_label
 from fowtio.analysis.point_system import with_rotor
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.simulated import field_bytes, sampled_wind, turbine_residuals
 from fowtio.capacity import require_capacity
 from fowtio.errors import ModelError
@@ -138,7 +138,7 @@ class Realisation:
     looseness: float = 1.0
 
 
-def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
+def check_record_size(result: CaseSolution, given: Realisation) -> None:
     """Raise ModelError if the memory or the temporary files cannot hold a simulation."""
     duration = given.count * given.step
     harmonics = duration * _nyquist_frequency(result, given) / (2 * np.pi)
@@ -163,7 +163,7 @@ def check_record_size(result: LoadCaseResult, given: Realisation) -> None:
     )
 
 
-def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:
+def simulate_channels(result: CaseSolution, given: Realisation) -> dict[str, np.ndarray]:
     """Simulate a load case with its nonlinear forces, and return time series by channel, in SI.
 
     They include Wave1Elev, and RotorWind about its mean. `given` holds the time steps and any known
@@ -225,13 +225,13 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     return {name: np.clip(series[name], *limit) for name, limit in zip(series, limits, strict=True)}
 
 
-def _unknowns(result: LoadCaseResult) -> tuple[str, ...]:
+def _unknowns(result: CaseSolution) -> tuple[str, ...]:
     """Return the degrees of freedom of a record, which begin with those of the result."""
     dofs = result.point.system.dofs
     return dofs if result.point.controlled is None else (*dofs, WIND_CORRECTION)
 
 
-def _initial_state(result: LoadCaseResult, given: Realisation) -> InitialState | None:
+def _initial_state(result: CaseSolution, given: Realisation) -> InitialState | None:
     """Return the state in which the platform starts; None for that of the periodic response."""
     if given.release is not None:
         return _initial_position(result, given.release)
@@ -246,7 +246,7 @@ def _initial_state(result: LoadCaseResult, given: Realisation) -> InitialState |
     )
 
 
-def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> InitialPosition:
+def _initial_position(result: CaseSolution, offsets: Mapping[str, float]) -> InitialPosition:
     """Return the initial condition of a free decay, from `offsets` [m, rad] by platform motion.
 
     It consists of a matrix (channels, dofs) and the values of these channels at time zero, so the
@@ -268,7 +268,7 @@ def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> I
     return InitialPosition(np.array([per_dof[name] for name in start]), np.array([*start.values()]))
 
 
-def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
+def _samples_per_period(result: CaseSolution, given: Realisation) -> int:
     """Return the number of time steps after which the simulation repeats.
 
     It is the period of the given waves and wind, if they repeat. Otherwise a transition is
@@ -281,7 +281,7 @@ def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     return repeat_period(result, given) or given.count + transition
 
 
-def repeat_period(result: LoadCaseResult, given: Realisation) -> int | None:
+def repeat_period(result: CaseSolution, given: Realisation) -> int | None:
     """Return the time steps after which the given waves and wind repeat; None if they do not."""
     shortest = round(SHORTEST_PERIOD * result.model.time_scale / given.step)
     # A free decay needs no transition: its last steps pull the platform back to the release.
@@ -335,7 +335,7 @@ def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
 
 
 def _wave_record(
-    result: LoadCaseResult, given: Realisation, samples: int, rng: np.random.Generator
+    result: CaseSolution, given: Realisation, samples: int, rng: np.random.Generator
 ) -> PeriodicRecord:
     """Return the wave amplitudes (harmonics, headings) of a period of `samples` time steps.
 
@@ -359,7 +359,7 @@ def _wave_record(
     return PeriodicRecord(period, sea.heading, waves, result.model.time_scale, large_array)
 
 
-def _nyquist_frequency(result: LoadCaseResult, given: Realisation) -> float:
+def _nyquist_frequency(result: CaseSolution, given: Realisation) -> float:
     """Return the limit π / Δt [rad/s] of the harmonics, which sets the simulation's step Δt."""
     time_scale = result.model.time_scale  # converts the constant steps from full scale
     of_shortest_step = np.pi / WIND_STEP / time_scale
@@ -393,7 +393,7 @@ def _drawn_headings(variance: np.ndarray, rng: np.random.Generator) -> np.ndarra
 
 
 def _wind(
-    result: LoadCaseResult,
+    result: CaseSolution,
     given: Realisation,
     record: PeriodicRecord,
     samples: int,
@@ -464,7 +464,7 @@ def _last_period(series: np.ndarray, step: float, samples: int) -> tuple[np.ndar
     return step_in_period[order] * step, series[last[order]]
 
 
-def _forces(result: LoadCaseResult, given: Realisation, wind: RecordedWind) -> list[Force]:
+def _forces(result: CaseSolution, given: Realisation, wind: RecordedWind) -> list[Force]:
     """Return the forces of a time simulation of a load case.
 
     Forces that exist only as spectra or statistical averages (`_SPECTRAL`) are replaced by their
@@ -473,7 +473,7 @@ def _forces(result: LoadCaseResult, given: Realisation, wind: RecordedWind) -> l
     model = result.model
     point = result.point
     record = wind.record
-    system = with_rotor(model, point, result.rotor)
+    system = with_rotor(model, point, result.rotor_simulation)
     linear = system_forces(system, point.mean, model.options.drag_model)
     on_tower = {f.force.name: f.with_section_loads() for f in tower_forces(system, point.mean)}
     forces = [on_tower.get(f.name, f) for f in linear if not isinstance(f, _SPECTRAL)]
@@ -483,10 +483,12 @@ def _forces(result: LoadCaseResult, given: Realisation, wind: RecordedWind) -> l
     if system.reports_water:
         loads = hydro_loads(model, system, point.mean)
         forces = list(loads.in_record(forces, water_forces(linear)))
-    if point.controlled is not None and system.rotor is not None:
+    if point.controlled is not None and system.rotor_response is not None:
         rotor = point.rotor_in_wind
         means = point.controlled.means
-        forces.append(SimulatedController(rotor, system.rotor, means, wind, _unknowns(result)))
+        forces.append(
+            SimulatedController(rotor, system.rotor_response, means, wind, _unknowns(result))
+        )
     if (additional := model.additional) is not None:
         # A yaw spring of HydroDyn's AddCLin acts on OpenFAST's Euler angle, which exceeds the
         # model's yaw by roll × pitch / 2. This force adds the moment of that difference.
@@ -509,7 +511,7 @@ def _forces(result: LoadCaseResult, given: Realisation, wind: RecordedWind) -> l
 
 
 def _channels(
-    result: LoadCaseResult, outputs: LinearOutputs, record: PeriodicRecord, solved: PeriodicResponse
+    result: CaseSolution, outputs: LinearOutputs, record: PeriodicRecord, solved: PeriodicResponse
 ) -> np.ndarray:
     """Return the Fourier amplitudes (harmonics, channels) of the channels with their means.
 

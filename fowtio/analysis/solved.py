@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.analysis.batches import Batch
 from fowtio.analysis.frequencies import response_peaks
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio_model.dynamics.settings import Settings
 from fowtio_model.frequencies import Peak, integration_weights
 from fowtio_model.loads.resultants import with_projections
@@ -61,12 +61,12 @@ class SolvedBatch:
             vars(part)["spectra"] = self.spectra.take(index)
         return part
 
-    def results(self) -> list[LoadCaseResult]:
+    def results(self) -> list[CaseSolution]:
         """Return the spectra and statistics of the channels in each load case."""
         batch, response = self.batch, self.response
         every = point_statistics(batch.point, response, batch.settings, batch.rotor, self.spectra)
         return [
-            LoadCaseResult(
+            CaseSolution(
                 model=batch.model,
                 case=case,
                 settings=batch.settings,
@@ -74,7 +74,7 @@ class SolvedBatch:
                 response=response.take(k),
                 all_statistics=every.take(k),
                 drift=batch.drift,
-                rotor=batch.rotor,
+                rotor_simulation=batch.rotor,
                 refined_peaks=batch.peaks,
                 known_spectra=self._of_channels.take(k),
             )

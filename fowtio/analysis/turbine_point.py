@@ -48,7 +48,7 @@ class ControlledPoint:
     realisations: int
 
     @property
-    def rotor(self) -> ControlledRotor:
+    def rotor_and_controller(self) -> ControlledRotor:
         """Rotor, drivetrain and controller."""
         return self.in_wind.rotor
 
@@ -59,7 +59,7 @@ class ControlledPoint:
 
     def performance(self, disk_wind_std: float) -> RotorPerformance:
         """Return the coefficients for a standard deviation of the wind within the disk [m/s]."""
-        rotor = self.rotor.performance
+        rotor = self.rotor_and_controller.performance
         return performance_in_turbulence(
             rotor, disk_wind_std * rotor.tip_speed_ratio / (self.means[0] * rotor.radius)
         )

@@ -16,7 +16,7 @@ from fowtio.analysis.load_case import LoadCase, case_label
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings, design_points, variant_point
 from fowtio.analysis.refinement import solve_accurately
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_kind
 from fowtio.errors import ModelError
 from fowtio_model.dynamics.settings import Settings
@@ -26,8 +26,8 @@ from fowtio_model.system.designs import solve_designs
 
 
 def analyse_variant(
-    model: Model, reference: LoadCaseResult, case: LoadCase | None = None
-) -> LoadCaseResult:
+    model: Model, reference: CaseSolution, case: LoadCase | None = None
+) -> CaseSolution:
     """Solve a reference result approximately for another floater, or in other waves or current.
 
     The linearised turbine, the frequency grid and the rotor simulation are those of the reference.
@@ -44,7 +44,7 @@ def analyse_variant(
         point=replace(point, outputs=replace(point.outputs, resultants=False)),
         omega=reference.omega,
         drift=wave_drift(model, point, case),
-        rotor=reference.rotor,
+        rotor=reference.rotor_simulation,
         peaks=reference.refined_peaks,
     )
     return corrected(next(solve_accurately(solve_batch, batch)))
@@ -52,7 +52,7 @@ def analyse_variant(
 
 def analyse_designs(
     models: Sequence[Model], case: LoadCase, settings: Settings
-) -> list[LoadCaseResult]:
+) -> list[CaseSolution]:
     """Return what `analyse` gives for each of several floaters, solved as one batch.
 
     The models may differ in platform, hydrodynamic coefficients, drag, moorings and air gap points.
@@ -85,7 +85,7 @@ def analyse_designs(
     outputs = stack_outputs([point.outputs for point in points])
     design_statistics = statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
     linear = [
-        LoadCaseResult(
+        CaseSolution(
             model=model,
             case=case,
             settings=settings,

@@ -25,7 +25,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.locked_rotors import locked_rotors
 from fowtio.analysis.model import TUBE_VALUES, Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.variants import analyse_variant
 from fowtio.cache import forget, memory_cached
 from fowtio.design.floater.variants import HullVariants
@@ -176,10 +176,10 @@ class _Solver:
             raise ModelError(" ".join(errors))
         return results[0]
 
-    def _reused(self, model: Model, case: int) -> LoadCaseResult | None:
+    def _reused(self, model: Model, case: int) -> CaseSolution | None:
         """Return the result with the turbine of the reference design; None if that fails."""
 
-        def reference() -> list[LoadCaseResult]:
+        def reference() -> list[CaseSolution]:
             """Return the reference result if it is reusable; a list, because None is not cached."""
             try:
                 result = self._in_full(self.model, case).solution
@@ -195,7 +195,7 @@ class _Solver:
             return None
 
 
-def _periods(result: LoadCaseResult) -> dict[str, float]:
+def _periods(result: CaseSolution) -> dict[str, float]:
     """Return the natural periods [s] about the mean position, by the name of the mode."""
     try:
         modes = result.point.modes

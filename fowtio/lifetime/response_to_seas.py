@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 import scipy
 
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.dofs import PLATFORM, reindex
 from fowtio_model.frequencies import band_edges
@@ -49,7 +49,7 @@ class Gains:
     __repr__ = brief_repr
 
 
-def gains(item: LoadCaseResult) -> Gains:
+def gains(item: CaseSolution) -> Gains:
     """Return the squared RAOs of a solved load case, and the spectral moments of other loads.
 
     They serve to interpolate between load cases. The squared RAOs (channels, headings, bands) are
@@ -90,7 +90,7 @@ def gains(item: LoadCaseResult) -> Gains:
     )
 
 
-def _non_wave_spectra(item: LoadCaseResult, projection: np.ndarray) -> np.ndarray:
+def _non_wave_spectra(item: CaseSolution, projection: np.ndarray) -> np.ndarray:
     """Return the spectra (outputs, frequencies) due to wind, rotation and second-order forces.
 
     `projection` (outputs, channels) gives each output as a linear combination of the channels.
@@ -116,7 +116,7 @@ def _band_averages(values: np.ndarray, edges: np.ndarray) -> np.ndarray:
     return np.diff(interpolate(EDGES, edges, integral), axis=0) / np.diff(EDGES)[:, None, None]
 
 
-def _motion_raos(result: LoadCaseResult, at: np.ndarray) -> np.ndarray:
+def _motion_raos(result: CaseSolution, at: np.ndarray) -> np.ndarray:
     """Return the RAOs (frequencies, dofs, `HEADINGS`) at the frequencies with the indices `at`.
 
     A heading that the hydrodynamic data do not cover takes the forces of the nearest one.

@@ -8,7 +8,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio_model.conventions import unit_vector
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.loads.channels import join_outputs
@@ -63,7 +63,7 @@ def tower_resultants(model: Model) -> list[str]:
     return [BASE_MOMENT, *map(section_moment, heights), TOP_MOMENT] if heights else [BASE_MOMENT]
 
 
-def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
+def contemporaneous_loads(result: CaseSolution) -> Contemporaneous:
     """Return the loads that act together when each load of a section has its expected extreme.
 
     The sections are those of `section_channels`, such as the tower base and the blade root.
@@ -103,7 +103,7 @@ def _azimuth_factors(
     return factors
 
 
-def of_any_blade(locked: LoadCaseResult) -> Contemporaneous:
+def of_any_blade(locked: CaseSolution) -> Contemporaneous:
     """Return the `contemporaneous_loads` of a locked rotor, with the extremes of any blade."""
     loads = contemporaneous_loads(locked)
     blades, response = locked.point.other_blades, locked.response

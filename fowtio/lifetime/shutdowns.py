@@ -9,10 +9,10 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert, require_plausible
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.errors import ModelError
 from fowtio.events import EVENT_STEP, FEATHER, SETTLING, Shutdown, require_possible
@@ -44,7 +44,7 @@ _OUT_OF_RANGE = Alert(
 class ShutdownLoads(NamedTuple):
     """The result before a shutdown, whose expected extremes are those of the transient."""
 
-    result: LoadCaseResult
+    result: CaseSolution
     contemporaneous: Contemporaneous
     alerts: tuple[Alert, ...]
 
@@ -64,7 +64,7 @@ def shutdown_loads(
     """
     if not is_aeroelastic(model, cases[0].operation):
         raise ModelError("a shutdown needs the blade model, from blade data or a generic rotor")
-    (before,) = analyse(model, [replace(cases[0], shutdown=None)], settings.linear)
+    (before,) = solve_model(model, [replace(cases[0], shutdown=None)], settings.linear)
     model_alerts = event_alerts(before)
     require_plausible(model_alerts)
     # The other warnings concern stationary statistics, which are not used.

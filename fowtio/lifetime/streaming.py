@@ -11,7 +11,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.lifetime.load_cases import is_extrapolated, within_turbine_data
 from fowtio.lifetime.moorings.line_loads import (
     MooringExtremes,
@@ -57,10 +57,10 @@ class _ToRows(Reduction):
     def of_point(self, model: Model, point: OperatingPoint) -> None:
         return None
 
-    def of_locked(self, case: LoadCase, solution: LoadCaseResult) -> Contemporaneous | None:
+    def of_locked(self, case: LoadCase, solution: CaseSolution) -> Contemporaneous | None:
         return of_any_blade(solution) if case.safety else None
 
-    def of_case(self, solution: LoadCaseResult, locked: Sequence[Contemporaneous | None]) -> Row:
+    def of_case(self, solution: CaseSolution, locked: Sequence[Contemporaneous | None]) -> Row:
         row = self._row(solution)
         if not (solution.case.safety or is_extrapolated(solution.case)):
             return row
@@ -82,7 +82,7 @@ class _ToRows(Reduction):
             row = replace(row, moorings=moorings, contemporaneous=contemporaneous)
             yield Outcome(row, after=alerts)
 
-    def _row(self, solution: LoadCaseResult) -> Row:
+    def _row(self, solution: CaseSolution) -> Row:
         is_moored = self.ropes is not None and solution.model.mooring is not None
         return Row(
             statistics=solution.all_statistics,

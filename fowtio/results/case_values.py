@@ -9,11 +9,11 @@ from typing import Any, Self
 import numpy as np
 
 from fowtio.alerts import Alert
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import Correction, LoadCaseResult
+from fowtio.analysis.results import CaseSolution, Correction
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
 from fowtio.packing import NOT_STORED
@@ -71,7 +71,7 @@ class CaseSpectra:
     __repr__ = brief_repr
 
     @classmethod
-    def of(cls, solution: LoadCaseResult) -> CaseSpectra:
+    def of(cls, solution: CaseSolution) -> CaseSpectra:
         """Return the arrays of a solution, without the transfer functions to finer turbulence."""
         excitation, channels = solution.response.excitation, solution.channels
         from_waves, from_wind = solution.spectra_by_cause
@@ -127,10 +127,10 @@ class CaseValues:
     alerts: tuple[Alert, ...] = field(default=(), metadata=NOT_STORED)
     read_spectra: Callable[[], CaseSpectra] | None = field(default=None, metadata=NOT_STORED)
     known_model: Model | None = field(default=None, metadata=NOT_STORED)
-    known_solution: LoadCaseResult | None = field(default=None, metadata=NOT_STORED)
+    known_solution: CaseSolution | None = field(default=None, metadata=NOT_STORED)
 
     @classmethod
-    def of(cls, solution: LoadCaseResult) -> Self:
+    def of(cls, solution: CaseSolution) -> Self:
         """Return the result of a solution, which stays attached to it."""
         return cls(
             name=solution.case.name,
@@ -153,9 +153,9 @@ class CaseValues:
         return self.known_model
 
     @cached_property
-    def solution(self) -> LoadCaseResult:
+    def solution(self) -> CaseSolution:
         """The equations and their solution, which are internal. A detached one is solved again."""
-        return self.known_solution or analyse(self.model, [self.case], self.settings)[0]
+        return self.known_solution or solve_model(self.model, [self.case], self.settings)[0]
 
     @property
     def spectral(self) -> CaseSpectra:
@@ -254,7 +254,7 @@ class CaseValues:
     @kept
     def has_rotor_errors(self) -> bool:
         """Whether the sampling errors of the closed-loop simulation were estimated."""
-        rotor = self.solution.rotor
+        rotor = self.solution.rotor_simulation
         return bool(rotor and rotor.standard_error)
 
     @kept

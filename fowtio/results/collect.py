@@ -13,7 +13,7 @@ from fowtio.alerts import ERROR, has_errors
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.cache import forget
 from fowtio.packing import by_name, pack, unpack
 from fowtio.progress import prefixed
@@ -58,7 +58,7 @@ class Keep(Reduction):
         forget("operating point", spare=1)  # the next task may have more of its load cases
         return point_result(model, point)
 
-    def of_case(self, solution: LoadCaseResult, locked: Sequence) -> tuple[CaseResult, Any]:
+    def of_case(self, solution: CaseSolution, locked: Sequence) -> tuple[CaseResult, Any]:
         """Return the result, and its packed spectra if it is detached."""
         result = CaseResult.of(solution)
         if self.solutions:

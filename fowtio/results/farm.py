@@ -28,7 +28,7 @@ class FarmResults:
     points : tuple of FarmPoint
         One per load case: `position` is the coupled equilibrium, and `modes` the coupled modes.
     case_results : tuple of FarmCaseResult
-        `floaters` holds the `LoadCaseResult` of each floater by name, and `tensions` the statistics
+        `floaters` holds the `CaseSolution` of each floater by name, and `tensions` the statistics
         of the shared moorings.
     """
 

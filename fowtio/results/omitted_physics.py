@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert, load_cases
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.parallel import run_here
 from fowtio.progress import log
 from fowtio.report.table import Table, table_of
@@ -77,7 +77,7 @@ class _ToMaxima(Reduction):
     def of_point(self, model: Model, point: OperatingPoint) -> None:
         return None
 
-    def of_case(self, solution: LoadCaseResult, locked: Sequence) -> tuple[float, float]:
+    def of_case(self, solution: CaseSolution, locked: Sequence) -> tuple[float, float]:
         item = CaseValues.of(solution)
         return largest_tension(item), largest_offset(item)
 

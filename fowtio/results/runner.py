@@ -21,7 +21,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, check_cases
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.atomic import path_inside
 from fowtio.cache import input_key
 from fowtio.errors import FowtioError, ModelError
@@ -140,11 +140,11 @@ class Reduction:
         """Return what is kept of an operating point, after its load cases are solved."""
         return point
 
-    def of_case(self, solution: LoadCaseResult, locked: Sequence[Any]) -> Any:
+    def of_case(self, solution: CaseSolution, locked: Sequence[Any]) -> Any:
         """Return what is kept of a load case; `locked` has what `of_locked` returned for it."""
         return solution
 
-    def of_locked(self, case: LoadCase, solution: LoadCaseResult) -> Any:
+    def of_locked(self, case: LoadCase, solution: CaseSolution) -> Any:
         """Return what is kept of one locked position of the parked rotor of a load case."""
         return None
 
@@ -359,7 +359,7 @@ def _outcomes(points: OperatingPoints, reduction: Reduction) -> Iterator[tuple[L
     """Solve load cases, check their solutions, and yield each with what is kept of it."""
     locked = defaultdict(list)
 
-    def observe(case: LoadCase, solution: LoadCaseResult) -> None:
+    def observe(case: LoadCase, solution: CaseSolution) -> None:
         locked[case].append(reduction.of_locked(case, solution))
 
     for solution in iter_results(points, observe):

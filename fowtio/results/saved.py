@@ -27,9 +27,9 @@ from fowtio.packing import DAMAGED, by_name, pack, unpack
 from fowtio.progress import log
 from fowtio.report.document import EXPLORER, Rows
 from fowtio.report.provenance import Provenance
-from fowtio.report.used_inputs import USED_INPUTS
 from fowtio.report.serialise import plain
 from fowtio.report.table import Column, Table
+from fowtio.report.used_inputs import USED_INPUTS
 from fowtio.results.case_result import CaseResult
 from fowtio.results.case_values import CaseSpectra
 from fowtio.results.dataset import response_rows

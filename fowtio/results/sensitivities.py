@@ -11,7 +11,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.parameters import parameters_of
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import FowtioError, ModelError
 from fowtio.lazy import pd
 from fowtio.packing import by_name
@@ -116,7 +116,7 @@ class _ToFigures(Reduction):
     def of_point(self, model: Model, point: OperatingPoint) -> None:
         return None
 
-    def of_case(self, solution: LoadCaseResult, locked: Sequence) -> dict[str, KeyFigure]:
+    def of_case(self, solution: CaseSolution, locked: Sequence) -> dict[str, KeyFigure]:
         item = CaseValues.of(solution)
         return mode_figures(item) | response_figures(item)
 

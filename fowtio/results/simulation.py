@@ -13,7 +13,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, named_case
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.simulation import Realisation, check_record_size, simulate_channels
 from fowtio.atomic import atomic_folder, safe_name
 from fowtio.errors import ModelError
@@ -45,7 +45,7 @@ HUB_WIND = "Wind1VelX"
 _INPUT_UNITS = {WAVE: "m", ROTOR_WIND: "m/s", HUB_WIND: "m/s"}
 
 
-def analysed_case(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
+def analysed_case(model: Model, case: LoadCase | str | None) -> CaseSolution:
     """Return the linear analysis of one load case, by default the first of the study."""
     if not isinstance(case, LoadCase):
         cases = model.source.load_cases if model.source else ()
@@ -54,7 +54,7 @@ def analysed_case(model: Model, case: LoadCase | str | None) -> LoadCaseResult:
 
 
 def simulated_series(
-    result: LoadCaseResult,
+    result: CaseSolution,
     duration: float | None = None,
     step: float | None = None,
     seed: int = 1,
@@ -107,7 +107,7 @@ def simulated_series(
 
 
 def in_openfast_units(
-    result: LoadCaseResult, time: np.ndarray, series: dict[str, np.ndarray], description: str
+    result: CaseSolution, time: np.ndarray, series: dict[str, np.ndarray], description: str
 ) -> TimeSeries:
     """Convert the simulated histories of a load case from SI to a series in OpenFAST's units.
 
@@ -144,7 +144,7 @@ def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
     return np.linspace(record.time[0], record.time[-1], len(record.time)), known
 
 
-def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
+def _checked_field(result: CaseSolution, path: Path) -> WindField:
     """Read a TurbSim wind field, and check that it suits a load case.
 
     The turbine must have blade elements in turbulence, the grid must cover the rotor, and the mean
@@ -169,7 +169,7 @@ def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
     return field
 
 
-def resolving_step(item: LoadCaseResult) -> float:
+def resolving_step(item: CaseSolution) -> float:
     """Return a round time step [s], at most 0.5 s, that resolves the peaks of all channels."""
     statistics = item.statistics
     m0, _, _, m4 = statistics.moments[statistics.std > _NOISE].T
@@ -188,7 +188,7 @@ def step_for_peaks(frequency: float) -> float:
     return float(steps[steps <= longest * (1 + 1e-9)][-1])
 
 
-def _scatter(result: LoadCaseResult, duration: float) -> dict[str, float]:
+def _scatter(result: CaseSolution, duration: float) -> dict[str, float]:
     """Return how much σ of the main channels scatters between random records, as a fraction of σ.
 
     The records have a `duration` [s]. The result is empty in a regular wave or without excitation.
@@ -204,7 +204,7 @@ def _scatter(result: LoadCaseResult, duration: float) -> dict[str, float]:
     }
 
 
-def _record_alerts(result: LoadCaseResult, step: float, duration: float) -> Iterator[Alert]:
+def _record_alerts(result: CaseSolution, step: float, duration: float) -> Iterator[Alert]:
     """Warn if a record with this time step and duration [s] misses peaks or rotor positions."""
     needed_step = resolving_step(result)
     if step > 2 * needed_step:

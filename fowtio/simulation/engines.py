@@ -18,7 +18,7 @@ from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.simulation import Realisation, check_record_size, simulate_channels
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.errors import ModelError
@@ -151,7 +151,7 @@ def _in_uniform_wind(model: Model, case: LoadCase, event: UniformWind) -> Model:
     return replace(model, upflow=model.upflow + upflow) if upflow else model
 
 
-def event_alerts(result: LoadCaseResult) -> list[Alert]:
+def event_alerts(result: CaseSolution) -> list[Alert]:
     """Return the alerts of the load case.
 
     Many floaters are unstable in a steady wind just above rated. An event has a response
@@ -162,7 +162,7 @@ def event_alerts(result: LoadCaseResult) -> list[Alert]:
 
 
 def _by_harmonic_balance(
-    result: LoadCaseResult, event: Release | OperatingGust, time: np.ndarray, seed: int
+    result: CaseSolution, event: Release | OperatingGust, time: np.ndarray, seed: int
 ) -> Channels:
     """Return the channels in SI units at times [s] after a release or the start of a gust.
 
@@ -197,7 +197,7 @@ def _by_harmonic_balance(
     return {name: np.interp(time, solved_time, values) for name, values in channels.items()}
 
 
-def _in_trial_sea(result: LoadCaseResult) -> LoadCaseResult:
+def _in_trial_sea(result: CaseSolution) -> CaseSolution:
     """Return the load case solved in a nominal sea, as a start for iterating the line drag.
 
     In still water the linearised drag vanishes, so the modes of dynamic lines would be undamped.
@@ -214,7 +214,7 @@ class EventRunner(ExitStack):
     they leave their range.
     """
 
-    def __init__(self, result: LoadCaseResult, *, silent: bool = False) -> None:
+    def __init__(self, result: CaseSolution, *, silent: bool = False) -> None:
         super().__init__()
         need_fmpy()
         self._result = result

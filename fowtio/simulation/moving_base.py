@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.events import PlatformMotion
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.names import STATUS, output_name
@@ -25,7 +25,7 @@ _STEADY_WIND = 0.01  # σ of the wind speed over its mean
 
 
 def motion_response(
-    result: LoadCaseResult, motion: PlatformMotion, time: np.ndarray
+    result: CaseSolution, motion: PlatformMotion, time: np.ndarray
 ) -> tuple[dict[str, np.ndarray], list[Alert]]:
     """Return the channels of the turbine in SI units at times [s], and alerts.
 

@@ -6,7 +6,7 @@ import pkgutil
 from pathlib import Path
 from typing import Protocol
 
-from numpy.typing import NDArray
+import numpy as np
 
 from fowtio.analysis.model import BallastedHull
 from fowtio_model.hull.elastic import ElasticHull
@@ -30,7 +30,7 @@ class StudyHull(Protocol):
     def elastic(self) -> ElasticHull:
         """Return the frame of the `hull`; raise ValueError if it is no frame of beams."""
 
-    def panels(self) -> NDArray:
+    def panels(self) -> np.ndarray:
         """Return the corners (panels, 4, 3) of its surface [m], for a drawing."""
 
 

@@ -16,7 +16,7 @@ from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert, concerning, 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import Analysis, OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.layouts import PRIMARY
@@ -238,7 +238,7 @@ def _reconciled(comparison: Validation) -> Validation:
 
 
 def _compare_records(
-    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool | None
+    prediction: CaseSolution, reference: Reference, records: Records, quadratic_drag: bool | None
 ) -> Validation:
     """Compare a load case with time series, by the most detailed method that they allow.
 
@@ -283,7 +283,7 @@ def _compare_records(
 
 
 def _compare_statistics(
-    prediction: LoadCaseResult, reference: Reference, records: Records, subject: str, limit: str
+    prediction: CaseSolution, reference: Reference, records: Records, subject: str, limit: str
 ) -> Validation:
     """Compare the records with the prediction alone, without a replay.
 
@@ -308,7 +308,7 @@ def _compare_statistics(
 
 
 def _compare_regular(
-    prediction: LoadCaseResult, reference: Reference, records: Records, omega: float
+    prediction: CaseSolution, reference: Reference, records: Records, omega: float
 ) -> RegularValidation:
     """Compare the steady response to a regular wave of the frequency `omega` [rad/s]."""
     steady = without_slow_transient(records, omega)
@@ -326,7 +326,7 @@ def _compare_regular(
     )
 
 
-def _needed_duration(prediction: LoadCaseResult, records: Records) -> float:
+def _needed_duration(prediction: CaseSolution, records: Records) -> float:
     """Return the time [s] that spectra and a replay need after the discarded transient."""
     for_spectra = FEWEST * SHORTEST_SEGMENT * records.time_scale  # by Welch's method
     point = prediction.point
@@ -337,7 +337,7 @@ def _needed_duration(prediction: LoadCaseResult, records: Records) -> float:
     return max(for_spectra, 2 * slowest_period(point.modes, records.names)) + lacking_lead_in
 
 
-def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
+def _lacks_waves(prediction: CaseSolution, records: Records) -> bool:
     """Whether the load case has waves, and the wave channel is missing or its probe has failed."""
     if not np.any(prediction.response.excitation.wave_spectrum):
         return False
@@ -347,7 +347,7 @@ def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
 
 
 def _compare_spectra(
-    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool | None
+    prediction: CaseSolution, reference: Reference, records: Records, quadratic_drag: bool | None
 ) -> SpectralValidation:
     """Estimate the spectra of the records, replay their waves and wind, and compare both.
 
@@ -436,7 +436,7 @@ def _field_of_deck(deck: Deck, records: Records, heading: float) -> tuple[Path, 
     return (path,) if wind_correlation > SAME else ()
 
 
-def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
+def is_excited(prediction: CaseSolution, records: Records) -> bool:
     """Whether waves or a changing wind excite the records."""
     excitation = prediction.response.excitation
     has_sea = np.any(excitation.wave_spectrum)
@@ -550,9 +550,7 @@ def _band(model: TransferModel) -> tuple[float, float]:
     return model.excited_band if model.in_long_crested_waves else model.band
 
 
-def _compare_means(
-    prediction: LoadCaseResult, reference: Reference, records: Records
-) -> Validation:
+def _compare_means(prediction: CaseSolution, reference: Reference, records: Records) -> Validation:
     """Compare records without waves and turbulence with the static equilibrium."""
     point = prediction.point
     period = slowest_period(point.modes, point.outputs.names)
@@ -598,7 +596,7 @@ def _mean_errors(model: float, mean: float, std: float, model_std: float = NAN) 
 
 def _validation_fields(
     kind: str,
-    prediction: LoadCaseResult,
+    prediction: CaseSolution,
     reference: Reference,
     records: Records,
     errors: Sequence[ChannelErrors],
@@ -668,7 +666,7 @@ def _validation_fields(
 
 
 def _fields_at_rest(
-    recorded: Constant, prediction: LoadCaseResult, records: Records, kind: str
+    recorded: Constant, prediction: CaseSolution, records: Records, kind: str
 ) -> dict[str, Any]:
     """Compare the mean of a channel at rest, and return the fields of its `ChannelComparison`.
 
@@ -696,7 +694,7 @@ def _statistics_by_record(records: Records) -> list[SampleStatistics]:
     return [sample_statistics(c, records.step, records.names) for c in records.cut_channels]
 
 
-def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:
+def _prediction_errors(prediction: CaseSolution, records: Records) -> list[ChannelErrors]:
     predicted = prediction.statistics.select(records.names)
     return channel_errors(
         predicted, pooled_statistics(_statistics_by_record(records), records.names), records.datum

@@ -9,7 +9,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import FAIL, INCONCLUSIVE
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.formats.series.record import MEAN_REMOVED, NEVER_ZEROED
 from fowtio.report.quantities import tension_names
 from fowtio.study.references import Reference
@@ -85,7 +85,7 @@ def channel_errors(
 
 
 def negligible_quantities(
-    prediction: LoadCaseResult, reference: Reference, errors: Mapping[str, ChannelErrors]
+    prediction: CaseSolution, reference: Reference, errors: Mapping[str, ChannelErrors]
 ) -> tuple[set[tuple[str, str]], dict[str, float]]:
     """Return the negligible (channel, quantity) pairs, and negligible mean differences by channel.
 

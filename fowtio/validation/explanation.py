@@ -8,7 +8,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, first_few
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.report.quantities import dof_label
 from fowtio.validation.bands import PHASE, WHOLE
 from fowtio.validation.criteria import PREDICTION, REPLAY, Check
@@ -27,9 +27,7 @@ _SHARE = 2 / 3  # of a difference that its band contains
 _RARE_EVENTS = 20.0  # excess kurtosis of a channel that moves for less than an eighth of the time
 
 
-def differences(
-    comparison: Validation, prediction: LoadCaseResult
-) -> tuple[LocatedDifference, ...]:
+def differences(comparison: Validation, prediction: CaseSolution) -> tuple[LocatedDifference, ...]:
     """Return the band of the difference of each channel beyond its tolerance, the failed first."""
     located = []
     for channel in (*comparison.channels, *comparison.constant):
@@ -88,7 +86,7 @@ def _agrees_in_replay(channel: ChannelComparison, check: Check) -> bool:
 
 
 def _located(
-    comparison: Validation, prediction: LoadCaseResult, channel: ChannelComparison, check: Check
+    comparison: Validation, prediction: CaseSolution, channel: ChannelComparison, check: Check
 ) -> LocatedDifference:
     """Locate in frequency the difference between model and reference that a check has found."""
     if np.isinf(channel.prediction.std_error):
@@ -138,7 +136,7 @@ def _located(
 
 def _excess(
     comparison: SpectralValidation,
-    prediction: LoadCaseResult,
+    prediction: CaseSolution,
     channel: ChannelComparison,
     check: Check,
 ) -> np.ndarray:
@@ -186,7 +184,7 @@ def _wave_band(comparison: SpectralValidation) -> np.ndarray:
     return np.interp([0.01, 0.98], variance / variance[-1], comparison.estimate.frequency)
 
 
-def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: float) -> list[str]:
+def _peaks_inside(prediction: CaseSolution, channel: str, low: float, high: float) -> list[str]:
     """Name the natural frequencies and rotor harmonics in a band [Hz], if they are few."""
     point = prediction.point
     names = []

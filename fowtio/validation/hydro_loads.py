@@ -15,7 +15,7 @@ import scipy
 
 from fowtio.alerts import FAIL
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.formats.series.channels import ChannelFinding, find_channel
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.record import channel_names
@@ -70,7 +70,7 @@ def with_recorded_loads(
 
 
 def in_recorded_motion(
-    comparison: Validation, prediction: LoadCaseResult, records: Records
+    comparison: Validation, prediction: CaseSolution, records: Records
 ) -> Validation:
     """Return a comparison whose radiation and hydrostatics are judged in the recorded motion."""
     names = [name for name in records.names if name in OF_MOTION]
@@ -111,9 +111,7 @@ def in_recorded_motion(
     return replace(comparison, channels=tuple(channels))
 
 
-def _lacking_motions(
-    prediction: LoadCaseResult, records: Records, loads: Sequence[str]
-) -> list[str]:
+def _lacking_motions(prediction: CaseSolution, records: Records, loads: Sequence[str]) -> list[str]:
     """Return the free platform motions on which some loads depend, but that were not recorded.
 
     Surge, heave and pitch cause the loads in their plane, and the other motions the other loads.
@@ -129,7 +127,7 @@ def _lacking_motions(
 
 
 def _loads(
-    prediction: LoadCaseResult, records: Records, channels: np.ndarray, names: Sequence[str]
+    prediction: CaseSolution, records: Records, channels: np.ndarray, names: Sequence[str]
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return loads (samples, names) of the model in the motion of a record, and of that record."""
     point = prediction.point
@@ -169,7 +167,7 @@ def _integrated_angular_velocity(series: dict[str, np.ndarray]) -> np.ndarray:
 
 
 def _load(
-    prediction: LoadCaseResult, name: str, motion: np.ndarray, recorded: np.ndarray, step: float
+    prediction: CaseSolution, name: str, motion: np.ndarray, recorded: np.ndarray, step: float
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return a load of the model in a motion (samples, dofs) about its mean, and the recorded load.
 

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import scipy
 
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.validation.bands import MAGNITUDE, PHASE, BandError
 from fowtio.validation.reference.records import Records
 from fowtio_model.interpolation import interpolate
@@ -19,7 +19,7 @@ _SLOW = 0.05  # Hz, above the natural frequencies of surge and pitch, and below 
 _HARMONICS = 5  # of the wave frequency, which belong to the steady response
 
 
-def regular_frequency(prediction: LoadCaseResult, records: Records) -> float | None:
+def regular_frequency(prediction: CaseSolution, records: Records) -> float | None:
     """Return the frequency [rad/s] if load case and records have a regular wave in steady wind."""
     case = prediction.case
     if not case.sea.regular or case.more_seas or case.turbulence:
@@ -52,14 +52,14 @@ def _harmonics(omega: float, step: float) -> np.ndarray:
     return multiples[multiples < np.pi / step]
 
 
-def model_raos(prediction: LoadCaseResult, names: tuple[str, ...]) -> np.ndarray:
+def model_raos(prediction: CaseSolution, names: tuple[str, ...]) -> np.ndarray:
     """Return the complex RAOs (n, c) of channels at the frequencies of a prediction."""
     channels = prediction.channels
     return channels.to_wave[0][:, [channels.index(name) for name in names]]
 
 
 def regular_figures(
-    prediction: LoadCaseResult, records: Records, omega: float
+    prediction: CaseSolution, records: Records, omega: float
 ) -> tuple[np.ndarray, dict[str, Any]]:
     """Return the recorded RAO magnitude of each channel, and fields of `ChannelComparison`.
 

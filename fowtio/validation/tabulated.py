@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import scipy
 
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.columns import Columns
@@ -29,7 +29,7 @@ COVERED = 0.9  # of the predicted variance; a table that covers less is reported
 
 
 def compare_table(
-    prediction: LoadCaseResult, reference: Reference, source: str | Path | pd.DataFrame | Columns
+    prediction: CaseSolution, reference: Reference, source: str | Path | pd.DataFrame | Columns
 ) -> TableValidation:
     """Compare a load case with a table of response spectra or RAOs, within its frequency range.
 
@@ -87,9 +87,7 @@ def compare_table(
     )
 
 
-def _require_comparable(
-    result: LoadCaseResult, reference: Reference, table: FrequencyTable
-) -> None:
+def _require_comparable(result: CaseSolution, reference: Reference, table: FrequencyTable) -> None:
     """Raise ModelError if the sensor position, the sea or the frequencies rule out a comparison."""
     waves = result.response.excitation.wave_spectrum
     if any(reference.sensor):
@@ -106,17 +104,17 @@ def _require_comparable(
     raise ModelError(f"{table.source}, load case {reference.case}: {problem}")
 
 
-def _curve(result: LoadCaseResult, name: str, is_rao: bool) -> np.ndarray:
+def _curve(result: CaseSolution, name: str, is_rao: bool) -> np.ndarray:
     k = result.channels.index(name)
     return np.abs(result.channels.to_wave[0, :, k]) if is_rao else result.spectra[:, k]
 
 
-def _in_range(result: LoadCaseResult, table: FrequencyTable) -> np.ndarray:
+def _in_range(result: CaseSolution, table: FrequencyTable) -> np.ndarray:
     return np.isclose(result.omega, result.omega.clip(*table.omega[[0, -1]]))
 
 
 def _errors(
-    result: LoadCaseResult, table: FrequencyTable, name: str, unit: str, curve: np.ndarray
+    result: CaseSolution, table: FrequencyTable, name: str, unit: str, curve: np.ndarray
 ) -> ChannelErrors:
     """Compare σ of a channel, and the DEL of a spectrum, within the frequency range of a table.
 
@@ -149,7 +147,7 @@ def _errors(
 
 
 def _rao_figures(
-    result: LoadCaseResult, table: FrequencyTable, name: str, curve: np.ndarray
+    result: CaseSolution, table: FrequencyTable, name: str, curve: np.ndarray
 ) -> dict[str, Any]:
     """Return the errors of the model's RAO `curve` at the frequencies of a table, if it has one.
 
@@ -166,7 +164,7 @@ def _rao_figures(
 
 
 def _findings(
-    result: LoadCaseResult, table: FrequencyTable, names: list[str]
+    result: CaseSolution, table: FrequencyTable, names: list[str]
 ) -> list[ChannelFinding]:
     """Report channels with much variance outside the table's range, and a differing wave height."""
     inside = _in_range(result, table)

@@ -18,7 +18,7 @@ from typing import NamedTuple
 import numpy as np
 import scipy
 
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.validation.criteria import SMALL_MEAN
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import FIELD
@@ -77,24 +77,24 @@ def _mean_width(series: Sequence[np.ndarray]) -> np.ndarray:
 
 
 def rotor_widths(
-    prediction: LoadCaseResult, names: tuple[str, ...], duration: float
+    prediction: CaseSolution, names: tuple[str, ...], duration: float
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the widths (channels,) of mean and σ that the simulations of the rotor show.
 
     That of the mean has the unit of its channel, and that of σ is relative. They apply to records
     with this total `duration` [s], and are zero for channels that are not simulated.
     """
-    if prediction.rotor is None:
+    if prediction.rotor_simulation is None:
         return np.zeros(len(names)), np.zeros(len(names))
-    signals = prediction.rotor.signals
+    signals = prediction.rotor_simulation.signals
     of_mean, of_variance = (
-        NORMAL_WIDTH * prediction.rotor.scatter * np.sqrt(signals.length / duration)
+        NORMAL_WIDTH * prediction.rotor_simulation.scatter * np.sqrt(signals.length / duration)
     )
     of_std = ratio(of_variance, 2 * signals.std**2)
     return reindex(of_mean, ROTOR_CHANNELS, names), reindex(of_std, ROTOR_CHANNELS, names)
 
 
-def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, np.ndarray]:
+def sampling_figures(prediction: CaseSolution, records: Records) -> dict[str, np.ndarray]:
     """Return the errors due to finite records and time steps, by field of `ChannelComparison`.
 
     All are fractions of the shape (channels,). The three intervals are those of σ, the DEL and the

@@ -8,7 +8,7 @@ Theory: docs/theory/floater.md#frame
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 _POWERS = np.arange(4)
 # Coefficients of 1, ξ, ξ² and ξ³ (columns) for deflection and rotation at both ends (rows)
@@ -19,8 +19,8 @@ SHEAR_STRAIN = np.array([-1, -0.5, 1, -0.5])
 
 
 def bending_shapes(
-    xi: NDArray, length: ArrayLike, shear: ArrayLike = 0.0
-) -> tuple[NDArray, NDArray, NDArray]:
+    xi: np.ndarray, length: ArrayLike, shear: ArrayLike = 0.0
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return deflection, rotation of the section and curvature (..., 4) in Timoshenko elements.
 
     They are given per unit of deflection and rotation at the start, then at the end, and are exact
@@ -39,7 +39,7 @@ def bending_shapes(
     """
     xi, length, shear = (np.asarray(value)[..., None] for value in (xi, length, shear))
 
-    def derivative(order: int) -> NDArray:
+    def derivative(order: int) -> np.ndarray:
         """Return the derivative of the unscaled deflection shapes with respect to ξ."""
         # The n-th derivative of ξ^p is p (p - 1) ... (p - n + 1) ξ^(p - n).
         factors = np.prod([_POWERS - k for k in range(order)], axis=0)

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import block_diag, matrix_balance
 
 from fowtio_model.conventions import freeze
@@ -26,10 +26,10 @@ Signals = Mapping[str, str]
 class Block:
     """The system x' = a x + b u, y = c x + d u with n states, m inputs and p outputs."""
 
-    a: NDArray
-    b: NDArray
-    c: NDArray
-    d: NDArray
+    a: np.ndarray
+    b: np.ndarray
+    c: np.ndarray
+    d: np.ndarray
     states: Signals
     inputs: Signals
     outputs: Signals
@@ -47,12 +47,12 @@ class Block:
         (a, b), (c, d) = (np.hsplit(rows, [n]) for rows in np.vsplit(np.asarray(matrix), [n]))
         return cls(a=a, b=b, c=c, d=d, states=states, inputs=inputs, outputs=outputs)
 
-    def __call__(self, omega: ArrayLike) -> NDArray:
+    def __call__(self, omega: ArrayLike) -> np.ndarray:
         """Return the frequency response (k, p, m) at frequencies (k,) [rad/s]."""
         return self.d + self._response_of_states(np.atleast_1d(np.asarray(omega, dtype=float)))
 
     @cached_by_grid  # the fits of an export ask for one grid many times
-    def _response_of_states(self, omega: NDArray) -> NDArray:
+    def _response_of_states(self, omega: np.ndarray) -> np.ndarray:
         return self._triangular(omega)
 
     @cached_property

@@ -12,7 +12,7 @@ from threading import Lock
 from typing import Any
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 Function = Callable[..., Any]
 
@@ -108,7 +108,7 @@ def _cached(function: Function, options: dict[str, Any]) -> Function:
     return call
 
 
-def stacked(values: ArrayLike, batch: tuple[int, ...], item: tuple[int, ...]) -> NDArray:
+def stacked(values: ArrayLike, batch: tuple[int, ...], item: tuple[int, ...]) -> np.ndarray:
     """Broadcast values to the shape `batch + item`, and join the axes of the batch into one.
 
     The result is contiguous and writable, because Numba compiles again for each kind of array.

@@ -14,7 +14,7 @@ from copy import copy
 from typing import Any
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.reuse import shared_results
 
@@ -38,9 +38,9 @@ def dof_unit(dof: str) -> str:
     return DOF_UNITS.get(dof.rpartition(".")[2], "m")
 
 
-def frozen(array: ArrayLike, dtype: type = float) -> NDArray:
+def frozen(array: ArrayLike, dtype: type = float) -> np.ndarray:
     """Return a read-only copy of an array."""
-    out: NDArray = np.array(array, dtype=dtype)
+    out: np.ndarray = np.array(array, dtype=dtype)
     out.setflags(write=False)
     return out
 
@@ -87,7 +87,7 @@ def freeze(instance: object, **shapes: tuple[int | str | None, ...]) -> None:
         object.__setattr__(instance, name, array)
 
 
-def skew(vector: ArrayLike) -> NDArray:
+def skew(vector: ArrayLike) -> np.ndarray:
     """Return the matrix S(v) with S(v) u = v x u.
 
     Parameters
@@ -107,7 +107,7 @@ def skew(vector: ArrayLike) -> NDArray:
     return out
 
 
-def unit_vector(angle: ArrayLike) -> NDArray:
+def unit_vector(angle: ArrayLike) -> np.ndarray:
     """Return cosine and sine (..., 2) of angles (...) [rad]."""
     return np.stack([np.cos(angle), np.sin(angle)], axis=-1)
 
@@ -117,12 +117,12 @@ def wrapped(angle: Any) -> Any:
     return angle - 2 * np.pi * np.floor(angle / (2 * np.pi) + 0.5)  # a remainder is far slower
 
 
-def even_angles(count: int) -> NDArray:
+def even_angles(count: int) -> np.ndarray:
     """Return the angles (count,) [rad] from zero that divide a revolution into equal parts."""
     return 2 * np.pi * np.arange(count) / count
 
 
-def about_axis(angle: ArrayLike, axis: int) -> NDArray:
+def about_axis(angle: ArrayLike, axis: int) -> np.ndarray:
     """Return the rotation matrices (..., 3, 3) of angles (...) [rad] about a coordinate axis."""
     angle = np.asarray(angle)
     i, j = (axis + 1) % 3, (axis + 2) % 3
@@ -133,7 +133,7 @@ def about_axis(angle: ArrayLike, axis: int) -> NDArray:
     return out
 
 
-def rotation(vector: ArrayLike) -> NDArray:
+def rotation(vector: ArrayLike) -> np.ndarray:
     """Return the rotation matrix of a rotation vector.
 
     To second order in the angles it equals OpenFAST's small-angle transformation (the orthogonal
@@ -159,7 +159,7 @@ def rotation(vector: ArrayLike) -> NDArray:
     return matrix
 
 
-def rotation_rate(vector: ArrayLike) -> NDArray:
+def rotation_rate(vector: ArrayLike) -> np.ndarray:
     """Return the left Jacobian J of the rotation vector: d(rotation) = S(J d(vector)) rotation.
 
     J = I + (1 - cos a) / a² S + (a - sin a) / a³ S², with the angle a = |v| and S = `skew`(v).
@@ -183,7 +183,7 @@ def rotation_rate(vector: ArrayLike) -> NDArray:
     return np.eye(3) + first * s + second * (s @ s)
 
 
-def attitude(angles: ArrayLike) -> NDArray:
+def attitude(angles: ArrayLike) -> np.ndarray:
     """Return the axes (..., 3, 3) of the platform at roll, pitch and yaw (..., 3) [rad].
 
     The platform yaws about its own axis and is then tilted by the rotation vector (roll, pitch, 0).
@@ -193,7 +193,7 @@ def attitude(angles: ArrayLike) -> NDArray:
     return rotation(angles * [1.0, 1.0, 0.0]) @ about_axis(angles[..., 2], 2)
 
 
-def attitude_rate(angles: ArrayLike) -> NDArray:
+def attitude_rate(angles: ArrayLike) -> np.ndarray:
     """Return the angular velocity (..., 3, 3) per unit rate of the angles of `attitude`."""
     tilt = np.asarray(angles, dtype=float) * [1.0, 1.0, 0.0]
     rate = rotation_rate(tilt)
@@ -201,7 +201,7 @@ def attitude_rate(angles: ArrayLike) -> NDArray:
     return rate
 
 
-def lever_stiffness(arms: NDArray, forces: NDArray) -> NDArray:
+def lever_stiffness(arms: np.ndarray, forces: np.ndarray) -> np.ndarray:
     """Return the stiffness (6, 6) of constant forces (points, 3) whose arms turn with a body.
 
     A rotation θ changes the moment of a force F [N] with the arm r [m] by (θ × r) × F, so the
@@ -213,7 +213,7 @@ def lever_stiffness(arms: NDArray, forces: NDArray) -> NDArray:
     return stiffness
 
 
-def attitude_angles(axes: NDArray) -> NDArray:
+def attitude_angles(axes: np.ndarray) -> np.ndarray:
     """Return the roll, pitch and yaw (3,) [rad] of which the axes (3, 3) are the `attitude`."""
     normal = np.cross([0.0, 0.0, 1.0], axes[:, 2])
     heel = np.arctan2(np.linalg.norm(normal), axes[2, 2])
@@ -222,7 +222,7 @@ def attitude_angles(axes: NDArray) -> NDArray:
     return np.array([*tilt[:2], np.arctan2(upright[1, 0], upright[0, 0])])
 
 
-def euler_angles(angles: NDArray) -> tuple[NDArray, NDArray]:
+def euler_angles(angles: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return OpenFAST's roll, pitch and yaw (3,) at an `attitude` (3,), and their Jacobian (3, 3).
 
     These angles define the rotation Rz(yaw) Ry(pitch) Rx(roll).
@@ -238,12 +238,12 @@ def euler_angles(angles: NDArray) -> tuple[NDArray, NDArray]:
     return np.array([roll, pitch, yaw]), np.linalg.solve(euler_axes, attitude_rate(angles))
 
 
-def turn_about_z(angle: float) -> NDArray:
+def turn_about_z(angle: float) -> np.ndarray:
     """Return the matrix (6, 6) that turns forces and moments about the z axis by an angle [rad]."""
     return np.kron(np.eye(2), about_axis(angle, 2))
 
 
-def point_motion(position: ArrayLike) -> NDArray:
+def point_motion(position: ArrayLike) -> np.ndarray:
     """Return the translation of body-fixed points per unit of each platform motion.
 
     Parameters
@@ -260,7 +260,7 @@ def point_motion(position: ArrayLike) -> NDArray:
     return np.concatenate([eye, -skew(r)], axis=-1)
 
 
-def rigid_mass(mass: float, centre: ArrayLike, inertia: ArrayLike | None = None) -> NDArray:
+def rigid_mass(mass: float, centre: ArrayLike, inertia: ArrayLike | None = None) -> np.ndarray:
     """Return the mass matrix (6, 6) of a rigid body about the origin.
 
     Parameters
@@ -283,7 +283,7 @@ def rigid_mass(mass: float, centre: ArrayLike, inertia: ArrayLike | None = None)
     return out
 
 
-def tilt_stiffness(stiffness: NDArray) -> NDArray:
+def tilt_stiffness(stiffness: np.ndarray) -> np.ndarray:
     """Return the stiffness (2, 2) in roll and pitch of a floater (6, 6) that is free to heave.
 
     The floater then tilts about the centre of its waterplane.
@@ -294,7 +294,7 @@ def tilt_stiffness(stiffness: NDArray) -> NDArray:
     return tilt - np.outer(stiffness[2, 3:5], stiffness[2, 3:5]) / heave
 
 
-def weight_stiffness(mass: float, centre: ArrayLike, gravity: float) -> NDArray:
+def weight_stiffness(mass: float, centre: ArrayLike, gravity: float) -> np.ndarray:
     """Return the stiffness of a weight about the moving origin.
 
     A small rotation moves the centre of mass (x, y, z), which changes the moment of the weight.
@@ -322,7 +322,7 @@ def weight_stiffness(mass: float, centre: ArrayLike, gravity: float) -> NDArray:
     return out
 
 
-def move_matrix(matrix: ArrayLike, offset: ArrayLike) -> NDArray:
+def move_matrix(matrix: ArrayLike, offset: ArrayLike) -> np.ndarray:
     """Return mass, damping or stiffness matrices about another reference point, Tᵀ A T.
 
     T gives the motion of the old reference point per unit motion of the new one.
@@ -343,7 +343,7 @@ def move_matrix(matrix: ArrayLike, offset: ArrayLike) -> NDArray:
     return old_from_new.T @ np.asarray(matrix) @ old_from_new
 
 
-def move_force(force: ArrayLike, offset: ArrayLike) -> NDArray:
+def move_force(force: ArrayLike, offset: ArrayLike) -> np.ndarray:
     """Return forces and moments about another reference point.
 
     Parameters

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from numpy.typing import NDArray
+import numpy as np
 
 
 def quadratic_cumulants(
-    slope: NDArray, curvature: NDArray, covariance: NDArray
-) -> tuple[NDArray, NDArray]:
+    slope: np.ndarray, curvature: np.ndarray, covariance: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the third and fourth cumulants (...) of y = pᵀ x + xᵀ Q x / 2.
 
     They are κ₃ = 3 pᵀ C Q C p + tr (Q C)³ and κ₄ = 12 pᵀ C Q C Q C p + 3 tr (Q C)⁴.
@@ -30,6 +30,6 @@ def quadratic_cumulants(
     return third, fourth
 
 
-def _trace(one: NDArray, other: NDArray) -> NDArray:
+def _trace(one: np.ndarray, other: np.ndarray) -> np.ndarray:
     """Return the real part of the trace (...) of products of matrices."""
     return (one * other.mT).sum(axis=(-2, -1)).real

@@ -10,47 +10,47 @@ from __future__ import annotations
 
 import numpy as np
 import scipy.fft
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.frequencies import integration_weights
 from fowtio_model.interpolation import interpolate
 
 
-def harmonics(count: int, step: float) -> NDArray:
+def harmonics(count: int, step: float) -> np.ndarray:
     """Return the angular frequencies (f) [rad/s] of a record of `count` time steps [s]."""
     return 2 * np.pi * np.fft.rfftfreq(count, step)
 
 
-def series(amplitudes: NDArray, count: int, axis: int = 0) -> NDArray:
+def series(amplitudes: np.ndarray, count: int, axis: int = 0) -> np.ndarray:
     """Return `count` samples of one period. Harmonics above the Nyquist frequency are dropped."""
     values = scipy.fft.irfft(amplitudes, count, axis=axis, norm="forward")
     values *= 0.5
     return values
 
 
-def amplitudes(series: NDArray, axis: int = 0) -> NDArray:
+def amplitudes(series: np.ndarray, axis: int = 0) -> np.ndarray:
     """Return the complex amplitudes of one period of a time series."""
     one_sided = scipy.fft.rfft(series, axis=axis, norm="forward")
     one_sided *= 2
     return one_sided
 
 
-def filtered(record: NDArray, transfer: ArrayLike) -> NDArray:
+def filtered(record: np.ndarray, transfer: ArrayLike) -> np.ndarray:
     """Return the periodic response (t, ...) to a record of a transfer function (f, ...)."""
     return series(amplitudes(record) * np.asarray(transfer), len(record))
 
 
-def random_phasors(rng: np.random.Generator, shape: int | tuple[int, ...]) -> NDArray:
+def random_phasors(rng: np.random.Generator, shape: int | tuple[int, ...]) -> np.ndarray:
     """Return complex numbers of modulus 1 with independent, uniformly distributed phases."""
     return np.exp(2j * np.pi * rng.random(shape))
 
 
-def interpolated(wanted: NDArray, omega: NDArray, values: NDArray) -> NDArray:
+def interpolated(wanted: np.ndarray, omega: np.ndarray, values: np.ndarray) -> np.ndarray:
     """Interpolate values (n, ...) linearly to other frequencies (f); zero above the last one."""
     return (interpolate(wanted, omega, values).T * (wanted <= omega[-1])).T
 
 
-def band_integrals(harmonics: NDArray, omega: NDArray, density: NDArray) -> NDArray:
+def band_integrals(harmonics: np.ndarray, omega: np.ndarray, density: np.ndarray) -> np.ndarray:
     """Integrate a piecewise linear density over the band of each harmonic of a record.
 
     For a PSD the results (harmonics, ...) are variances, so that a peak narrower than the spacing
@@ -78,7 +78,9 @@ def band_integrals(harmonics: NDArray, omega: NDArray, density: NDArray) -> NDAr
     return np.diff(cumulative[np.searchsorted(nodes, edges)], axis=0)
 
 
-def spectral_amplitudes(harmonics: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
+def spectral_amplitudes(
+    harmonics: np.ndarray, omega: np.ndarray, spectrum: np.ndarray
+) -> np.ndarray:
     """Return the real amplitudes (harmonics, ...) of a record with a given PSD and zero mean.
 
     `harmonics` are the frequencies of the record, and `omega` those of the one-sided PSD [rad/s].

@@ -17,7 +17,7 @@ from functools import wraps
 from typing import Any, NamedTuple
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.reuse import read_only, shared_results
 
@@ -106,7 +106,7 @@ def frequency_grid(
 
 def _grid_variable(
     low: float, high: float, natural: ArrayLike, damping: ArrayLike, uniform_below: float
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return fine frequencies ω [rad/s] and the variable u(ω) in which a grid is uniform.
 
     u is the integral, from `low` up to `high`, of the density of grid points
@@ -127,7 +127,7 @@ def _grid_variable(
     return fine, u
 
 
-def _densified(fine: NDArray, u: NDArray, step: float, top: float) -> NDArray:
+def _densified(fine: np.ndarray, u: np.ndarray, step: float, top: float) -> np.ndarray:
     """Return u(ω), steeper where its `step` would exceed a `_DENSE_STEPS`th of `top` [rad/s].
 
     Above that frequency the added density fades, so that the steps keep changing smoothly.
@@ -136,7 +136,7 @@ def _densified(fine: NDArray, u: NDArray, step: float, top: float) -> NDArray:
     return np.append(0.0, np.cumsum(np.maximum(np.diff(u), least_density * np.diff(fine))))
 
 
-def distinct(omega: NDArray) -> NDArray:
+def distinct(omega: np.ndarray) -> np.ndarray:
     """Return a mask of ascending frequencies that keeps one of the two sides of each edge.
 
     A spline through both would turn the least difference between them into a steep slope.
@@ -158,7 +158,7 @@ class Peak(NamedTuple):
 
 
 def unresolved_peaks(
-    omega: NDArray, spectra: NDArray, tolerance: float, scale: NDArray | None = None
+    omega: np.ndarray, spectra: np.ndarray, tolerance: float, scale: np.ndarray | None = None
 ) -> list[Peak]:
     """Return the peaks of spectra (channels, frequencies) that the grid integrates too coarsely.
 
@@ -178,7 +178,7 @@ def unresolved_peaks(
     return maxima.peaks(error / np.maximum(variance, 1e-200), tolerance)
 
 
-def narrow_peaks(omega: NDArray, squares: NDArray) -> list[Peak]:
+def narrow_peaks(omega: np.ndarray, squares: np.ndarray) -> list[Peak]:
     """Return the resonances of squared magnitudes (terms, frequencies) that a spline would miss.
 
     However low such a peak is, it counts. Its error is the step over its half-width.
@@ -193,15 +193,15 @@ class _Maxima(NamedTuple):
     Each lies at the frequency with the index `at`, where the grid has the step `spacing` [rad/s].
     """
 
-    channel: NDArray
-    at: NDArray
-    top: NDArray
-    centre: NDArray
-    half_width: NDArray
-    curvature: NDArray
-    spacing: NDArray
+    channel: np.ndarray
+    at: np.ndarray
+    top: np.ndarray
+    centre: np.ndarray
+    half_width: np.ndarray
+    curvature: np.ndarray
+    spacing: np.ndarray
 
-    def peaks(self, error: NDArray, tolerance: float) -> list[Peak]:
+    def peaks(self, error: np.ndarray, tolerance: float) -> list[Peak]:
         """Return those whose error exceeds a tolerance, the largest first."""
         # Maxima at the same or adjacent frequencies are one peak, which has their largest error.
         peaks: dict[int, Peak] = {}
@@ -213,7 +213,7 @@ class _Maxima(NamedTuple):
         return list(peaks.values())
 
 
-def _maxima(omega: NDArray, spectra: NDArray) -> _Maxima:
+def _maxima(omega: np.ndarray, spectra: np.ndarray) -> _Maxima:
     """Fit a resonance to the three values at each maximum of spectra (channels, frequencies)."""
     # Each maximum lies at omega[k + 1], between step[k] and step[k + 1].
     step = np.diff(omega)
@@ -231,7 +231,7 @@ def _maxima(omega: NDArray, spectra: NDArray) -> _Maxima:
     return _Maxima(channel, k + 1, top, omega[k + 1] + shift, b, a, spacing)
 
 
-def _trapezoidal_error(a: NDArray, b: NDArray, spacing: NDArray) -> NDArray:
+def _trapezoidal_error(a: np.ndarray, b: np.ndarray, spacing: np.ndarray) -> np.ndarray:
     """Estimate the error of the trapezoidal rule in the area of peaks 1 / (a ((ω - ω₀)² + b²)).
 
     Each peak is scaled to 1 at its highest grid point. Its half-width b, the `spacing` of the grid
@@ -243,7 +243,7 @@ def _trapezoidal_error(a: NDArray, b: NDArray, spacing: NDArray) -> NDArray:
     return np.maximum(area * aliasing, spacing - area)
 
 
-def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArray]:
+def resampling_weights(omega: np.ndarray, uniform: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the matrices A and B for which A H + B H* resamples a transfer function H.
 
     They have a row for each of the `uniform` frequencies 0, Δ, 2Δ, ..., and columns for as many of
@@ -270,11 +270,11 @@ def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArr
     return direct_weights, conjugate_weights
 
 
-def cached_by_grid[T](method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArray], T]:
+def cached_by_grid[T](method: Callable[[Any, np.ndarray], T]) -> Callable[[Any, np.ndarray], T]:
     """Let an object keep the results of a method for the last frequency grids it was given."""
 
     @wraps(method)
-    def cached(self: Any, omega: NDArray) -> T:
+    def cached(self: Any, omega: np.ndarray) -> T:
         # A few single frequencies have a separate cache, so that they do not displace a grid.
         caches = vars(self).setdefault(_BY_GRID, {})
         cache = caches.setdefault((method.__name__, len(omega) >= _FEW), {})
@@ -291,22 +291,22 @@ def cached_by_grid[T](method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDA
     return cached
 
 
-def midpoints(values: NDArray) -> NDArray:
+def midpoints(values: np.ndarray) -> np.ndarray:
     """Return the means (n - 1, ...) of adjacent values (n, ...)."""
     return (values[1:] + values[:-1]) / 2
 
 
-def in_band(frequency: NDArray, band: tuple[float, float] | NDArray) -> NDArray:
+def in_band(frequency: np.ndarray, band: tuple[float, float] | np.ndarray) -> np.ndarray:
     """Return which frequencies lie in a band, including its ends."""
     return (frequency >= band[0]) & (frequency <= band[1])
 
 
-def band_edges(omega: NDArray) -> NDArray:
+def band_edges(omega: np.ndarray) -> np.ndarray:
     """Return the limits (n + 1,) of the bands around ascending frequencies (n,)."""
     return np.concatenate([omega[:1], midpoints(omega), omega[-1:]])
 
 
-def integration_weights(omega: NDArray) -> NDArray:
+def integration_weights(omega: np.ndarray) -> np.ndarray:
     """Return the quadrature weights w of a grid, such that ∫ f dω ≈ Σ w f.
 
     They are the weights of the trapezoidal rule. Where the steps change smoothly, as in the grids
@@ -317,7 +317,7 @@ def integration_weights(omega: NDArray) -> NDArray:
 
 
 @shared_results(64)  # one grid serves thousands of integrals
-def _weights(frequencies: bytes, kind: str) -> NDArray:
+def _weights(frequencies: bytes, kind: str) -> np.ndarray:
     """Compute `integration_weights` from the bytes and the dtype of a grid, which are hashable."""
     omega = np.frombuffer(frequencies, kind)
     step = np.diff(omega)
@@ -377,7 +377,7 @@ def resonance_peak(
     return height[..., 1] / np.sqrt(np.maximum(minimum, 0.5)), np.sqrt(peak_omega_squared)
 
 
-def _parabola_minimum(x: NDArray, y: NDArray) -> tuple[NDArray, NDArray]:
+def _parabola_minimum(x: np.ndarray, y: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return x and y at the minimum of parabolas through three points (..., 3).
 
     The middle point must have y = 1, so that y = 1 + slope Δx + bend Δx² at the distance Δx from

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 
-def interpolate(x: ArrayLike, grid: NDArray, values: NDArray, axis: int = 0) -> NDArray:
+def interpolate(x: ArrayLike, grid: np.ndarray, values: np.ndarray, axis: int = 0) -> np.ndarray:
     """Apply `numpy.interp` along an axis of values on an ascending grid (n,).
 
     The shape of `x` replaces that axis. The end values hold outside the grid.

@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import compiled, kernel
 
@@ -52,7 +51,7 @@ def rainflow_del(
 
 
 @compiled
-def record_damage(records: NDArray, exponent: float) -> NDArray:
+def record_damage(records: np.ndarray, exponent: float) -> np.ndarray:
     """Return the sum of rangeᵐ over the rainflow cycles of each periodic record (records, times).
 
     By the three-point rule, a range closes a cycle as soon as the next range is at least as large.
@@ -76,7 +75,7 @@ def record_damage(records: NDArray, exponent: float) -> NDArray:
 
 
 @kernel
-def _turning_points(record: NDArray, points: NDArray) -> int:
+def _turning_points(record: np.ndarray, points: np.ndarray) -> int:
     """Write the peaks and troughs of a periodic record into `points`, and return their number.
 
     They begin and end with the highest peak, because all cycles close between two of these.
@@ -104,7 +103,7 @@ def _turning_points(record: NDArray, points: NDArray) -> int:
 
 
 def transition_damage(
-    minima: NDArray, maxima: NDArray, probability: NDArray, exponent: float
+    minima: np.ndarray, maxima: np.ndarray, probability: np.ndarray, exponent: float
 ) -> float:
     """Return the sum of rangeᵐ per record that is added by joining records in a random order.
 

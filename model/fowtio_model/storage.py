@@ -8,16 +8,17 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Protocol
 
-from numpy.typing import DTypeLike, NDArray
+import numpy as np
+from numpy.typing import DTypeLike
 
 
 class LargeArray(Protocol):
     """An array that is read and written in slices of its first axis, such as one of NumPy."""
 
-    def __getitem__(self, rows: slice, /) -> NDArray:
+    def __getitem__(self, rows: slice, /) -> np.ndarray:
         """Return some rows, which must not be changed."""
 
-    def __setitem__(self, rows: slice, values: NDArray, /) -> None:
+    def __setitem__(self, rows: slice, values: np.ndarray, /) -> None:
         """Replace some rows."""
 
 

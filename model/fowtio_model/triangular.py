@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import matrix_balance, schur
 
 _CHUNK = 500_000  # complex states that are solved at a time
@@ -13,9 +13,9 @@ _FEW_STATES = 16  # more are solved in halves, which one product of matrices cou
 class TriangularForm:
     """The response c (iω - a)⁻¹ b, in states in which a is upper triangular."""
 
-    def __init__(self, a: NDArray, b: NDArray, c: NDArray) -> None:
+    def __init__(self, a: np.ndarray, b: np.ndarray, c: np.ndarray) -> None:
         self.shape = len(c), b.shape[1]
-        self.parts: list[tuple[NDArray, NDArray, NDArray, NDArray]] = []
+        self.parts: list[tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]] = []
         if not b.size:
             return
         balanced, (scale, _) = matrix_balance(a, permute=False, separate=True)
@@ -29,7 +29,7 @@ class TriangularForm:
             part = upper[states][:, states], b[states][:, inputs], c[:, states]
             self.parts.append((inputs, *part))
 
-    def __call__(self, omega: ArrayLike) -> NDArray:
+    def __call__(self, omega: ArrayLike) -> np.ndarray:
         """Return the response (frequencies, outputs, inputs) at omega [rad/s]."""
         s = 1j * np.atleast_1d(omega)
         response = np.zeros((len(s), *self.shape), dtype=complex)
@@ -43,7 +43,7 @@ class TriangularForm:
         return response
 
 
-def _substitute(upper: NDArray, x: NDArray, shifts: NDArray) -> None:
+def _substitute(upper: np.ndarray, x: np.ndarray, shifts: np.ndarray) -> None:
     """Replace each column of x (states, shifts) by (upper + shift I)⁻¹ x."""
     if len(upper) <= _FEW_STATES:
         for i in reversed(range(len(upper))):
@@ -55,7 +55,7 @@ def _substitute(upper: NDArray, x: NDArray, shifts: NDArray) -> None:
     _substitute(upper[:half, :half], x[:half], shifts)
 
 
-def reachable(a: NDArray, start: ArrayLike) -> NDArray:
+def reachable(a: np.ndarray, start: ArrayLike) -> np.ndarray:
     """Return which variables (n, ...) depend on the starting ones through a matrix (n, n).
 
     Variable i depends directly on j if a[i, j] is not zero. `start` is a mask (n, ...).

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import kernel, unmanaged
 
 
-def trilinear(table: NDArray, *indices: NDArray) -> NDArray:
+def trilinear(table: np.ndarray, *indices: np.ndarray) -> np.ndarray:
     """Interpolate a table (i, j, k, components) at three arrays of fractional indices.
 
     The values at the sides hold outside the table. The result has single precision. It equals that
@@ -31,7 +30,7 @@ def _cell(index: float, count: int) -> tuple[int, int, float]:
 
 
 @unmanaged
-def _interpolate(table: NDArray, points: NDArray, values: NDArray) -> None:
+def _interpolate(table: np.ndarray, points: np.ndarray, values: np.ndarray) -> None:
     """Fill `values` (points, components) from the table at fractional indices (3, points)."""
     for n in range(len(values)):
         i0, i1, u = _cell(points[0, n], table.shape[0])

@@ -10,7 +10,7 @@ import pytest
 
 import fowtio
 from fowtio import cache
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.forces import Force
 from fowtio_model.loads.periodic import Harmonics
@@ -36,7 +36,7 @@ def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     case = model.source.load_cases[-1]
 
     def result():
-        (item,) = analyse(model, [case], SETTINGS).case_results
+        (item,) = solve_model(model, [case], SETTINGS).case_results
         return item.point, fingerprint(item.all_statistics, item.response.motion)
 
     with cache.without_reuse():
@@ -62,8 +62,8 @@ def test_a_copy_of_a_study_shares_its_simulations_but_names_its_own_files(tmp_pa
     for name in ("first", "second"):
         study, _ = fowtio.start_study(tmp_path / name)
         model = fowtio.build(study.with_name("oc4_operating.fowt"))
-        (result,) = analyse(model, model.source.load_cases[-1:], SETTINGS).case_results
-        assert name in result.point.controlled.rotor.controller.source
+        (result,) = solve_model(model, model.source.load_cases[-1:], SETTINGS).case_results
+        assert name in result.point.controlled.rotor_and_controller.controller.source
         stored.append(set(folder.iterdir()))
     assert stored[0] == stored[1]
 
@@ -73,7 +73,7 @@ def test_an_operating_point_is_released_without_the_garbage_collector(oc4_folder
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
     gc.disable()
     try:
-        (point,) = analyse(model, model.source.load_cases[-1:], SETTINGS).points
+        (point,) = solve_model(model, model.source.load_cases[-1:], SETTINGS).points
         turbine = weakref.ref(point.system.linear_turbine)
         del point
         cache.forget()

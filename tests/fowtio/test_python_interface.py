@@ -8,7 +8,6 @@ import pytest
 from matplotlib.figure import Figure
 
 import fowtio
-from fowtio.results.study_results import StudyResults
 from fowtio_model.frequencies import integration_weights
 
 SEA = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
@@ -123,8 +122,8 @@ def test_the_psd_per_hertz_is_the_squared_rao_times_the_wave_spectrum(oc4):
     np.testing.assert_allclose(psd, abs(rao) ** 2 * waves, rtol=1e-6, atol=1e-12)
 
 
-def test_the_psd_integrates_to_the_variance(oc4_loads):
-    result = oc4_loads["operating"]
+def test_the_psd_integrates_to_the_variance(oc4_results):
+    result = oc4_results["operating"]
     for channel in ("PtfmPitch", "TwrBsMyt", "T[2]"):
         psd = result.psd.sel(channel=channel)
         variance = integration_weights(psd.frequency.values) @ psd.values
@@ -133,11 +132,11 @@ def test_the_psd_integrates_to_the_variance(oc4_loads):
         assert float(psd.integrate("frequency")) == pytest.approx(variance, rel=5e-3)
 
 
-def test_a_statistic_has_one_name_everywhere(oc4, oc4_loads):
-    results = StudyResults.of(oc4, oc4_loads.values())
+def test_a_statistic_has_one_name_everywhere(oc4_results):
+    results = oc4_results
     table, data = results.to_pandas(), results.to_xarray()
     assert table.index.names == ["case", "channel"]
-    position = list(oc4_loads).index("storm")
+    position = results.case_names.index("storm")
     for name in table.columns.drop("unit"):
         expected = table.loc[("storm", "TwrBsMyt"), name]
         assert getattr(results["storm"].statistics["TwrBsMyt"], name) == expected
@@ -164,11 +163,11 @@ def test_the_modes_of_a_model_follow_the_wind_and_a_change(oc4_folder):
     assert "<table" in model.modes()._repr_html_()
 
 
-def test_results_are_drawn_on_given_axes(oc4_loads):
-    storm, figure = oc4_loads["storm"], Figure()
+def test_results_are_drawn_on_given_axes(oc4_results):
+    storm, figure = oc4_results["storm"], Figure()
     magnitude, phase, density = figure.subplots(3)
     assert storm.plot.rao("PtfmHeave", ax=[magnitude, phase]) is figure
-    oc4_loads["operating"].plot.rao("PtfmHeave", ax=magnitude)
+    oc4_results["operating"].plot.rao("PtfmHeave", ax=magnitude)
     storm.plot.psd("PtfmHeave", ax=density)
     first, second = magnitude.lines
     np.testing.assert_allclose(first.get_ydata(), abs(storm.rao.sel(channel="PtfmHeave"))[0])

@@ -1,10 +1,14 @@
 """The models of the bundled studies and decks, which a process builds only once."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
 import fowtio
+from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.results import CaseSolution
+from fowtio.results.checks import all_alerts
 from fowtio_model.reuse import read_only
 from tests.support import ROOT
 
@@ -19,3 +23,17 @@ def shared_model(path: Path) -> fowtio.Model:
 def with_matrices(study: fowtio.Study) -> fowtio.Study:
     """Return a study whose operating turbine has the matrices of its linearisations."""
     return replace(study, options=replace(study.options, turbine_model="matrices"))
+
+
+def results_of(solutions: Iterable[CaseSolution]) -> fowtio.StudyResults:
+    """Return solutions of one model as results, with their alerts."""
+    first, *_ = items = list(solutions)
+    points = OperatingPoints(
+        model=first.model, settings=first.settings, cases=(), points=tuple(i.point for i in items)
+    )
+    results = fowtio.StudyResults(
+        case_results=tuple(map(fowtio.CaseResult.of, items)),
+        alerts=(),
+        known_points=points.with_cases([item.case for item in items]),
+    )
+    return results.with_alerts(all_alerts(first.model, items))

@@ -1,7 +1,6 @@
 """How well any passive radiation kernel can follow given data, as a reference for the fit."""
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.optimize import linprog
 
 from fowtio_model.hydro.coefficients import HydroCoefficients
@@ -47,7 +46,7 @@ def error_bound(hydro: HydroCoefficients, dof: int, top: float = np.inf) -> floa
     return float(solution["fun"])
 
 
-def _added_mass_of_hats(grid, omega) -> NDArray:
+def _added_mass_of_hats(grid, omega) -> np.ndarray:
     """Return A - A_inf (n, k) at omega (n) of damping in the shape of hats on a grid (k + 2).
 
     A hat is one at an inner point and falls linearly to zero at its neighbours. A - A_inf is 2/pi

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze
 from fowtio_model.turbine.control.simulation import OUTPUTS, ControlledRotor, RotorStep
@@ -23,12 +23,12 @@ class RotorHistory:
     """
 
     step: float
-    values: NDArray
+    values: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, values=(len(OUTPUTS), "t", "c"))
 
-    def __getitem__(self, name: str) -> NDArray:
+    def __getitem__(self, name: str) -> np.ndarray:
         """Return the time series (t, c) of an output."""
         return self.values[OUTPUTS.index(name)]
 
@@ -40,7 +40,7 @@ def simulate(
     *,
     velocity: ArrayLike | None = None,
     rate: ArrayLike | None = None,
-    start: NDArray | None = None,
+    start: np.ndarray | None = None,
 ) -> RotorHistory:
     """Return the time series of a rotor with its controller in given winds.
 

@@ -16,7 +16,6 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 import xarray as xr
-from numpy.typing import NDArray
 from scipy.optimize import linear_sum_assignment
 
 import fowtio
@@ -63,7 +62,7 @@ class FrozenWake(AerodynamicLoads):
     """The slopes of OpenFAST's linearisation, which also freezes the skew of the wake."""
 
     @cached_property
-    def slopes(self) -> NDArray:
+    def slopes(self) -> np.ndarray:
         """Forces per unit of the flow (a, e, 2, 4)."""
         return self._forces[1] * [1.0, 1.0, 1.0, 0.0]
 
@@ -84,7 +83,7 @@ class Comparison:
         column, row = (1 - 2 * given[axis].str.startswith("tower_ss") for axis in ("dof", "row"))
         return given.assign(A=given.A * row * column, B=given.B * row, C=given.C * column)
 
-    def _linearised(self, position: NDArray) -> tuple[AeroelasticTurbine, LinearLoads]:
+    def _linearised(self, position: np.ndarray) -> tuple[AeroelasticTurbine, LinearLoads]:
         """Return the turbine, and its rows with the platform and its springs."""
         given, model = self.given, deck_model(self.deck)
         steady = replace(model.aerodynamics, tower=None, tower_influence=None, unsteady=None)
@@ -112,7 +111,7 @@ class Comparison:
         return turbine, loads
 
     @cached_property
-    def equilibrium(self) -> tuple[NDArray, NDArray]:
+    def equilibrium(self) -> tuple[np.ndarray, np.ndarray]:
         """Position and rows, by Newton's method with the slopes of the frozen wake."""
         position, free = np.zeros(GENERATOR), slice(GENERATOR)
         position[3:6] = self.given.displacement[3:6]
@@ -128,7 +127,7 @@ class Comparison:
         return self._linearised(self.equilibrium[0])
 
     @cached_property
-    def state_matrices(self) -> tuple[NDArray, NDArray]:
+    def state_matrices(self) -> tuple[np.ndarray, np.ndarray]:
         """Those of OpenFAST and of fowtio (2 q, 2 q)."""
         q, loads = len(self.given.dof), self.ours[1]
         ours = -np.linalg.solve(
@@ -172,7 +171,7 @@ class Comparison:
         size = table.openfast.abs().groupby(_kind).transform("max")
         return table.assign(error=(table.fowtio - table.openfast) / size)
 
-    def responses(self, omega: NDArray) -> tuple[NDArray, NDArray]:
+    def responses(self, omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the channels (n, c, 4) per unit of the `INPUTS`, of OpenFAST and of fowtio."""
         given = self.given.sel(output=list(self.channels), input=list(INPUTS))
         (turbine, loads), q, s = self.ours, len(given.dof), 1j * omega[:, None, None]

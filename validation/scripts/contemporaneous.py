@@ -11,7 +11,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.lifetime.sections import contemporaneous_loads, section_channels
 from fowtio_model.loads.contemporaneous import MINIMUM, at_extremes
@@ -36,7 +36,7 @@ CASES = (
 )
 
 
-def errors(result: LoadCaseResult) -> dict[str, dict[str, float]]:
+def errors(result: CaseSolution) -> dict[str, dict[str, float]]:
     """Return the largest error of each channel, over the governing extreme of its section."""
     expected = contemporaneous_loads(result)
     records = [

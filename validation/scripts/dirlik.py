@@ -13,7 +13,7 @@ import numpy as np
 import pandas as pd
 
 import fowtio
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.verdict.results import LifetimeLoads
@@ -37,7 +37,7 @@ MAX_CASES = 10
 STEP = 0.1  # s
 
 
-def stress_spectrum(result: LoadCaseResult, row: np.ndarray) -> np.ndarray:
+def stress_spectrum(result: CaseSolution, row: np.ndarray) -> np.ndarray:
     """Return the spectrum (n,) at a point with the stress `row` (2,) per tower-base moment."""
     stress = combined(result.point.outputs, COMPONENTS[BASE_MOMENT], row)
     return response_spectra(channel_response(stress, result.response), result.response)[..., 0]

@@ -15,14 +15,14 @@ from pathlib import Path
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import Study
 
 CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"
 
 
-def solved(case: Study, use: str, drift_file: Path | None) -> tuple[LoadCaseResult, ...]:
+def solved(case: Study, use: str, drift_file: Path | None) -> tuple[CaseSolution, ...]:
     """Return the loads with one use of the second-order forces."""
     options = replace(case.options, wave_drift=use)
     return solve_cases(
@@ -30,7 +30,7 @@ def solved(case: Study, use: str, drift_file: Path | None) -> tuple[LoadCaseResu
     ).case_results
 
 
-def figures(item: LoadCaseResult) -> list[float]:
+def figures(item: CaseSolution) -> list[float]:
     """Return the standard deviations of the channels and the mean surge."""
     at = [item.channels.index(name) for name in CHANNELS]
     return [*item.statistics.std[at], item.statistics.mean[at[0]]]

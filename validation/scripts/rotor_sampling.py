@@ -55,7 +55,9 @@ def compare(result: fowtio.CaseResult, other: fowtio.CaseResult) -> str:
     worst = [f"{row.max():.1f} {names[row.argmax()]:9s}" for row in percent * ~saturated]
     limits = [f"{names[k]} {percent[:, k].round(1)}" for k in np.flatnonzero(saturated)]
     ratio = np.sqrt(np.mean((difference[sampled] / error[sampled]) ** 2))
-    return " ".join([*worst, f"{ratio:.1f} SE, {result.solution.rotor.passes} passes", *limits])
+    return " ".join(
+        [*worst, f"{ratio:.1f} SE, {result.solution.rotor_simulation.passes} passes", *limits]
+    )
 
 
 if __name__ == "__main__":

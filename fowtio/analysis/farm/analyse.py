@@ -17,7 +17,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, check_headings, coupled_points
 from fowtio.analysis.point_system import with_rotor
 from fowtio.analysis.refinement import require_convergence
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.rotor_simulation import rotor_simulations
 from fowtio.analysis.solved import point_statistics
 from fowtio.errors import ModelError
@@ -71,7 +71,7 @@ class FarmCaseResult:
 
     Attributes
     ----------
-    floaters : dict of str to LoadCaseResult
+    floaters : dict of str to CaseSolution
         In the axes of each floater, with phases that refer to the wave at its origin.
     phases : dict of str to (headings, frequencies) complex array
         That wave per unit of the wave at the origin of the farm.
@@ -85,7 +85,7 @@ class FarmCaseResult:
 
     case: LoadCase
     point: FarmPoint
-    floaters: dict[str, LoadCaseResult]
+    floaters: dict[str, CaseSolution]
     phases: dict[str, np.ndarray]
     tensions: Statistics | None
     tension_transfer: np.ndarray
@@ -238,7 +238,7 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
         require_convergence(case, response)
 
     results = {
-        name: LoadCaseResult(
+        name: CaseSolution(
             **vars(floater),
             settings=settings,
             response=response,
@@ -267,7 +267,7 @@ def _unresolved_peaks(point: OperatingPoint, response: Response, omega: np.ndarr
 
 @dataclass(frozen=True, eq=False)
 class _FloaterCase:
-    """The fields of a `LoadCaseResult` that are known before the farm is solved."""
+    """The fields of a `CaseSolution` that are known before the farm is solved."""
 
     model: Model
     case: LoadCase

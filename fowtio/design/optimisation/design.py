@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.floater.deck_writer import as_if_written
 from fowtio.design.floater.from_hull import NewStudy
@@ -109,7 +109,7 @@ class Design:
     settings: Settings
     basis: SearchBasis
     verified_loads: FatigueStudy | None = None
-    results: dict[str, LoadCaseResult] = field(default_factory=dict, init=False)
+    results: dict[str, CaseSolution] = field(default_factory=dict, init=False)
     mean_moorings: dict[str, MooringState] = field(default_factory=dict, init=False)
 
     __repr__ = brief_repr
@@ -171,13 +171,15 @@ class Design:
         """Return the least modulus margin of the speed loop, as `fowtio tune` gives it."""
         return tune(self._with_study, search=False).before.margin
 
-    def analyse(self, cases: Sequence[LoadCase]) -> list[LoadCaseResult]:
+    def analyse(self, cases: Sequence[LoadCase]) -> list[CaseSolution]:
         """Return the results of load cases of the study; see `fowtio.analyse` for the errors."""
         if new := [case for case in cases if case.name not in self.results]:
-            self.results.update((r.case.name, r) for r in analyse(self.model, new, self.settings))
+            self.results.update(
+                (r.case.name, r) for r in solve_model(self.model, new, self.settings)
+            )
         return [self.results[case.name] for case in cases]
 
-    def result(self, case: str) -> LoadCaseResult:
+    def result(self, case: str) -> CaseSolution:
         """Return the result of a load case by its name."""
         return self.analyse([self.study.named_cases[case]])[0]
 

@@ -14,7 +14,7 @@ import scipy
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
 from fowtio.design.tuning.descent import Position
 from fowtio.design.tuning.evaluator import Evaluator
@@ -32,11 +32,13 @@ _REACH = 1.5  # distance between positions over which the error of an estimate s
 _ROUGHNESS = 0.01  # variance of the part of that error that is not smooth, over that of the whole
 
 
-def retuned_case(result: LoadCaseResult) -> RetunedCase:
+def retuned_case(result: CaseSolution) -> RetunedCase:
     """Return the estimates for other gains that follow from the result of a load case."""
     point, settings = result.point, result.settings
     moment = result.model.base_moment_channels[0]
-    rotor = result.rotor.response if result.rotor else point.system.rotor
+    rotor = (
+        result.rotor_simulation.response if result.rotor_simulation else point.system.rotor_response
+    )
     assert rotor is not None
     assert point.controlled is not None
     wind = point.rotor_in_wind
@@ -120,7 +122,7 @@ class Estimates:
         """The load cases that have an estimate, because they have been solved for some gains."""
         return list(self._in_case)
 
-    def observe(self, result: LoadCaseResult) -> None:
+    def observe(self, result: CaseSolution) -> None:
         """Base the estimates of a load case on its first result."""
         if result.case in self._in_case:
             return

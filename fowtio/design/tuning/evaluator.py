@@ -9,11 +9,11 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import modal_points
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import controlled_turbine
 from fowtio.design.tuning.trial import Targets, Trial
 from fowtio.errors import ModelError
@@ -29,7 +29,7 @@ from fowtio_model.turbine.control.tuning import GenericTuning
 
 _NO_GAIN = 1e-6  # s
 
-Observer = Callable[[LoadCaseResult], None]
+Observer = Callable[[CaseSolution], None]
 
 
 def discon_path(model: Model) -> Path | None:
@@ -172,10 +172,10 @@ class Evaluator:
         return with_responses(trial, checked, observe)
 
 
-def _solved(model: Model, case: LoadCase, observe: Observer | None) -> LoadCaseResult | str:
+def _solved(model: Model, case: LoadCase, observe: Observer | None) -> CaseSolution | str:
     """Return the result of a load case, or why it has none, as with very unstable gains."""
     try:
-        result = analyse(model, [case], model.settings.linear)[0]
+        result = solve_model(model, [case], model.settings.linear)[0]
     except ModelError as error:
         return str(error)
     if observe is not None:
@@ -183,7 +183,7 @@ def _solved(model: Model, case: LoadCase, observe: Observer | None) -> LoadCaseR
     return result
 
 
-def _statistics(result: LoadCaseResult | str) -> Statistics | str:
+def _statistics(result: CaseSolution | str) -> Statistics | str:
     return result if isinstance(result, str) else result.statistics
 
 
@@ -199,6 +199,6 @@ def _is_pitching(controller: Block) -> bool:
     return bool(abs(controller(np.ones(1))[0, 0, 0]) > _NO_GAIN)
 
 
-def _drag_damping(results: Sequence[LoadCaseResult], speed: float) -> np.ndarray:
+def _drag_damping(results: Sequence[CaseSolution], speed: float) -> np.ndarray:
     nearest = min(results, key=lambda result: abs(result.case.wind_speed - speed), default=None)
     return np.zeros((6, 6)) if nearest is None else nearest.response.drag_damping

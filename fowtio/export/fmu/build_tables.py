@@ -13,7 +13,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.point_system import with_rotor
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.analysis.wind import turbulence_intensity, wind_grid
 from fowtio.errors import ModelError
@@ -160,7 +160,7 @@ def build_tables(
         turbulence = _turbulence_table(solved, reductions, case_index)
     # A controller, or the choice between operating points, needs the wind over the whole rotor.
     needs_rotor_wind = rotor is not None or len(points) > 1
-    has_wind_input = "wind" in groups and result.point.rotor
+    has_wind_input = "wind" in groups and result.point.wind_sampling
 
     return FmuTables(
         sea=sea,
@@ -181,12 +181,14 @@ def build_tables(
 
 def _wind_filters(model: Model, points: Sequence[OperatingPoint]) -> np.ndarray:
     """Return for each operating rotor the filter from the wind at the hub to its rotor average."""
-    rotors = [(nominal_wind(model, p.wind_speed), p.rotor) for p in points if p.rotor]
+    rotors = [
+        (nominal_wind(model, p.wind_speed), p.wind_sampling) for p in points if p.wind_sampling
+    ]
     return np.stack([averaging_filter(wind, rotor) for wind, rotor in rotors])
 
 
 def _valid_range(
-    result: LoadCaseResult, highest_wind: float, moorings: bool, dynamic_lines: bool
+    result: CaseSolution, highest_wind: float, moorings: bool, dynamic_lines: bool
 ) -> ValidRange:
     """Return the range of the FMU of a load case, whose operating points end at a wind [m/s]."""
     model, point = result.model, result.point
@@ -194,7 +196,9 @@ def _valid_range(
     mooring = point.system.mooring if moorings else None
     overspeed = np.inf
     if point.controlled is not None:
-        overspeed = shutdown_speed(model, point.controlled.rotor.controller.torque.rated_speed)
+        overspeed = shutdown_speed(
+            model, point.controlled.rotor_and_controller.controller.torque.rated_speed
+        )
     # An operating point beyond the usual cut-out shows that this turbine has a higher one.
     cut_out = max(CUT_OUT * model.time_scale, highest_wind)
     std = dict(zip(result.statistics.names, result.statistics.std.tolist(), strict=True))
@@ -215,7 +219,7 @@ def _valid_range(
     )
 
 
-def _has_forces_of_its_sea(result: LoadCaseResult) -> bool:
+def _has_forces_of_its_sea(result: CaseSolution) -> bool:
     """Return whether the hull has forces that the FMU knows only for the sea of the load case."""
     system, model = result.point.system, result.model
     return bool(system.drag.cutoff.any() or system.hull or model.forces or model.sum_forces)
@@ -259,7 +263,7 @@ def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: boo
     # of the new ones to those that are known.
     spectra = with_headings(_first_order(result.response.excitation), new_headings)
     response = _with_linear_drag(
-        result, with_rotor(result.model, result.point, result.rotor), spectra
+        result, with_rotor(result.model, result.point, result.rotor_simulation), spectra
     )
     waves = solved_case(result, solved.equations.outputs, response).waves
     joined = solved.waves.joined(waves, range(len(old_headings), len(waves.heading)))
@@ -271,7 +275,7 @@ def _first_order(spectra: Excitation) -> Excitation:
     return Excitation(**{name: getattr(spectra, name) for name in Excitation.__dataclass_fields__})
 
 
-def _with_linear_drag(result: LoadCaseResult, system: System, spectra: Excitation) -> Response:
+def _with_linear_drag(result: CaseSolution, system: System, spectra: Excitation) -> Response:
     """Solve a load case again in other spectra, without the third-order part of the drag."""
     drag = linear_drag_model(result.model.options.drag_model)
     response = solve(system, result.point.mean, spectra, result.solver_settings, drag=drag)
@@ -383,7 +387,7 @@ def _morison_table(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> Morison
     )
 
 
-def _damped_drift(result: LoadCaseResult) -> QTF | None:
+def _damped_drift(result: CaseSolution) -> QTF | None:
     """Return the QTF with the contribution of drag in the load case."""
     drift, drag = result.drift, result.response.drift_drag
     return drift if drift is None or drag is None else damped(drift, result.case.sea.heading, drag)
@@ -413,7 +417,7 @@ def spectral_factor(spectra: np.ndarray, lever: float) -> np.ndarray:
     return (acts * size)[:, None] * root
 
 
-def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
+def _sea_noise(result: CaseSolution) -> NoiseTable | None:
     """Table of the incoherent forces beside the slow drift, which the waves themselves cause."""
     spectra, drift = incoherent_forces(result.response), _damped_drift(result)
     if drift is not None:
@@ -424,7 +428,7 @@ def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
     return _force_noise(result, spectra)
 
 
-def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | None:
+def _force_noise(result: CaseSolution, spectra: np.ndarray) -> NoiseTable | None:
     """Return a table of random platform forces; None without waves or forces.
 
     `spectra` (frequencies, 6, 6) are their cross spectra per rad/s in the sea of the load case.
@@ -440,7 +444,7 @@ def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | No
     return NoiseTable(columns=WAVE_FORCES, edges=edges[: bands + 1], factor=factor, scale=height)
 
 
-def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
+def drag_of(results: Sequence[CaseSolution]) -> HullDrag | None:
     """Return the data from which the FMU computes the hull's quadratic drag; None without drag.
 
     `results` are load cases in the same sea, one for each operating point. Drag with a high-pass
@@ -567,7 +571,7 @@ def _turbulence_table(
     )
 
 
-def _turbulence_bands(result: LoadCaseResult) -> tuple[np.ndarray, np.ndarray]:
+def _turbulence_bands(result: CaseSolution) -> tuple[np.ndarray, np.ndarray]:
     """Return a frequency [rad/s] for each band of the turbulence, and the band edges [Hz]."""
     # The centres of the bands are harmonics of the period after which the wind repeats. `top`,
     # `sharp`, `harmonics` and `edges` are frequencies in units of 1 / REPEAT_PERIOD.
@@ -585,7 +589,7 @@ def _turbulence_bands(result: LoadCaseResult) -> tuple[np.ndarray, np.ndarray]:
     return grid, edges / REPEAT_PERIOD
 
 
-def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
+def _in_turbulence(result: CaseSolution) -> tuple[OperatingPoint, float]:
     """Return the operating point of a load case in turbulent wind, and the turbulence intensity.
 
     A steady load case gets a nominal intensity, so that the FMU has spectra that it can scale.

@@ -552,7 +552,7 @@ def _coefficients(linearised: Linearised) -> dict:
 
 def _rotor_gain(model: Model, linearised: Linearised) -> dict:
     """Return the ratio of rotor-averaged to hub wind amplitudes by frequency, as JSON data."""
-    speed, rotor = linearised.case.wind_speed, linearised.point.rotor
+    speed, rotor = linearised.case.wind_speed, linearised.point.wind_sampling
     if speed == 0 or rotor is None:
         return {}
     hertz = np.geomspace(1e-3, 1.0, 31)

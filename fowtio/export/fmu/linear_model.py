@@ -13,7 +13,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.export.fmu.blade_pitch import BladePitchTable, with_blade_signals
 from fowtio.export.fmu.build_tables import (
@@ -106,7 +106,7 @@ class Linearised:
     alerts: tuple[Alert, ...] = ()
 
     @property
-    def result(self) -> LoadCaseResult:
+    def result(self) -> CaseSolution:
         """The analysis of the load case."""
         return self.solved[self.case_index].result
 
@@ -287,7 +287,7 @@ def _input_groups(
         reasons["rotor"] = "has no controlled rotor; that needs a deck with its controller"
     elif controller:
         reasons["rotor"] = "has the deck's controller inside; add --controller none"
-    if point.rotor is None:
+    if point.wind_sampling is None:
         reasons["turbulence"] = "has no rotor that samples the wind"
     if case.wind_speed == 0:
         remedy = "has no wind; choose a load case in wind with --case"
@@ -423,7 +423,7 @@ def _reductions(
 
 
 def _with_fairleads(
-    attached: Sequence[ConnectionPoint], result: LoadCaseResult, moorings: bool
+    attached: Sequence[ConnectionPoint], result: CaseSolution, moorings: bool
 ) -> tuple[ConnectionPoint, ...]:
     """Return the connection points, to which a floater without moorings adds the fairleads."""
     lines, state = result.point.system.mooring, result.point.mean.mooring
@@ -433,7 +433,7 @@ def _with_fairleads(
 
 
 def _state_space(
-    result: LoadCaseResult,
+    result: CaseSolution,
     reduction: Reduction,
     reference: OperatingPoint,
     groups: Collection[str],
@@ -463,7 +463,7 @@ def _state_space(
     inputs += [*ports.base_ports(equations), *loads]
     inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
     if point.controlled is not None:
-        inputs += ports.rotor_ports(system, mean, point.controlled.rotor)
+        inputs += ports.rotor_ports(system, mean, point.controlled.rotor_and_controller)
     if INDIVIDUAL_PITCH in groups:
         inputs += [Port(name=n, unit=unit, acts={n: 1.0}) for n, unit in CYCLIC_PITCH.items()]
     inputs += ports.force_ports(
@@ -495,7 +495,7 @@ def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
 
 
 def _with_moorings(
-    space: StateSpace, result: LoadCaseResult, tables: FmuTables, k: int
+    space: StateSpace, result: CaseSolution, tables: FmuTables, k: int
 ) -> StateSpace:
     """Return the state space of operating point k, adapted to the moorings of the FMU.
 
@@ -521,7 +521,7 @@ def _with_moorings(
 
 
 def _drift_form(
-    result: LoadCaseResult, reduction: Reduction, columns: Mapping[str, int]
+    result: CaseSolution, reduction: Reduction, columns: Mapping[str, int]
 ) -> DriftForm:
     assert result.drift is not None
     sea = result.response.excitation.wave_spectrum.sum(axis=0)

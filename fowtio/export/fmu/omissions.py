@@ -8,7 +8,7 @@ from itertools import compress
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio_model.state_space.wave_drift import DriftForm
 
 STILL_WATER = "still_water"  # the kind of the alert on what an FMU without waves lacks
@@ -19,7 +19,7 @@ def has_waves(case: LoadCase) -> bool:
     return case.wave_height > 0
 
 
-def has_drift_forces(result: LoadCaseResult) -> bool:
+def has_drift_forces(result: CaseSolution) -> bool:
     """Return whether a load case has a QTF other than the zeros that stand in for drag."""
     drift = result.drift
     if drift is None:
@@ -27,14 +27,14 @@ def has_drift_forces(result: LoadCaseResult) -> bool:
     return bool(drift.mean.any() or (drift.transfer is not None and drift.transfer.any()))
 
 
-def has_mean_root_moments(result: LoadCaseResult) -> bool:
+def has_mean_root_moments(result: CaseSolution) -> bool:
     """Return whether the rotor rests at an unknown azimuth, so that an FMU has no blade 1."""
     turbine = result.point.system.linear_turbine
     return bool(turbine.rotates and not turbine.matrices.rotor_speed)
 
 
 def omission_alerts(
-    model: Model, result: LoadCaseResult, groups: Collection[str], drift: DriftForm | None
+    model: Model, result: CaseSolution, groups: Collection[str], drift: DriftForm | None
 ) -> Iterator[Alert]:
     """Yield an alert for each effect in a load case that its exported FMU omits or simplifies.
 
@@ -55,7 +55,7 @@ def omission_alerts(
 
 
 def _still_water_alerts(
-    model: Model, result: LoadCaseResult, groups: Collection[str]
+    model: Model, result: CaseSolution, groups: Collection[str]
 ) -> Iterator[Alert]:
     """Warn of the drag and the line dynamics that an FMU lacks if its load case has no waves."""
     viscous = result.point.system.drag.factor.any() or result.point.system.quadratic_damping.any()
@@ -76,7 +76,7 @@ def _still_water_alerts(
         )
 
 
-def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
+def _in_waves(result: CaseSolution, groups: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield the severity and the text of each simplification of the waves.
 
     Each text completes "The FMU ...". `groups` has "sea" if the FMU generates its own waves.
@@ -88,7 +88,7 @@ def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple
 
 
 def _in_supplied_waves(
-    result: LoadCaseResult, groups: Collection[str], drift: DriftForm | None
+    result: CaseSolution, groups: Collection[str], drift: DriftForm | None
 ) -> Iterator[tuple[str, str]]:
     """Yield the severity and the text of each second-order force that supplied waves lack."""
     if has_drift_forces(result) and "wave_force" in groups:
@@ -108,7 +108,7 @@ def _in_supplied_waves(
         yield INFO, f"applies slow drift {drift.lag:g} s late, because of the short lead time"
 
 
-def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
+def _in_forces(result: CaseSolution, groups: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield the severity and the text of each simplification of forces other than the waves'.
 
     Each text completes "The FMU ...". `groups` has "turbulence" if the FMU generates its own.

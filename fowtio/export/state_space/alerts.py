@@ -8,7 +8,7 @@ import numpy as np
 import scipy
 
 from fowtio.alerts import INFO, WARNING, Alert, severity_of
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.export.state_space.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED, ResponseCheck
 from fowtio.export.state_space.fit import separation
 from fowtio.export.state_space.loops import operates
@@ -24,7 +24,7 @@ _NEUTRAL = 1e-3 * DRIFT  # 1/s; rounding moves the poles of unrestrained motions
 _STEADY = "Use --steady-wind for the exact linearisation of the controller."
 
 
-def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert]:
+def check_alerts(check: ResponseCheck, result: CaseSolution) -> Iterator[Alert]:
     """Yield a warning if a frequency response is outside the tolerance or was not compared."""
     if len(check.undamped):
         hertz = ", ".join(f"{omega / 2 / np.pi:.3g}" for omega in check.undamped)
@@ -50,7 +50,7 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
         message=f"{len(failed)} of {len(errors)} frequency responses of the state space differ "
         f"from the frequency-domain model by more than {100 * TOLERANCE:g} %: {listed}.",
         remedy=f"No stable fit follows the rotor response in turbulence. {_STEADY}"
-        if result.rotor
+        if result.rotor_simulation
         else "Check the damping of the modes and the hydrodynamic coefficients there.",
     )
 
@@ -78,7 +78,7 @@ def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
         )
 
 
-def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
+def input_alerts(model: LinearModel, result: CaseSolution) -> Iterator[Alert]:
     """Yield a note if the state space of an operating turbine lacks the pitch or torque input."""
     missing = " or ".join(name for name in CONTROLS if name not in model.inputs)
     if missing and operates(result.case):
@@ -87,13 +87,13 @@ def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
             code="state_space_omission",
             message=f"The state space has no input {missing}.",
             remedy=_STEADY
-            if result.rotor
+            if result.rotor_simulation
             else "Both controls need a deck with its controller, or a RotorTable with "
             "generator_azimuth among the DOFs. Blade pitch alone needs .lin files with that input.",
         )
 
 
-def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> Iterator[Alert]:
+def omission_alerts(model: LinearModel, result: CaseSolution, waves: bool) -> Iterator[Alert]:
     """Yield an alert that lists what the state space omits from the load case.
 
     `waves` says whether every sea of the load case has a wave input.
@@ -106,7 +106,7 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
         terms.append("waves above the frequency range of its check")
     if spectra.added_force is not None:
         terms.append("slow-drift and sum-frequency wave forces")
-    if result.rotor is not None:
+    if result.rotor_simulation is not None:
         terms.append("the nonlinear part of the rotor response, which analyse adds to wind RAOs")
     turbine = result.point.system.linear_turbine
     if turbine.rotates:
@@ -136,7 +136,7 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
     yield Alert(severity=severity, code="state_space_omission", message=text, remedy=remedy)
 
 
-def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]:
+def _std_changes(model: LinearModel, result: CaseSolution) -> dict[str, float]:
     """Return, by channel, the relative error in σ of the state space against the load case.
 
     All waves are assigned to the input of the nearest heading. The inputs of the state space begin

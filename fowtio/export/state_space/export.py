@@ -13,7 +13,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, named_case
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import ModelError, require_type
 from fowtio.export.state_space.alerts import (
     check_alerts,
@@ -165,7 +165,7 @@ def _load_case(model: Model, case: LoadCase | str | None) -> LoadCase:
 
 
 def _best_fit(
-    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool, inputs: Sequence[str]
+    result: CaseSolution, headings: Sequence[float] | None, closed: bool, inputs: Sequence[str]
 ) -> LinearModel:
     """Fit the state space, and retry with a longer time advance if a response to waves fails.
 
@@ -174,7 +174,7 @@ def _best_fit(
     first = _fitted_model(result, headings, closed, inputs)
     failed = _failed(first)  # (channels, inputs), with the wave inputs first
     # In turbulence the fit of the rotor, which is not refined, determines the error.
-    if result.rotor is not None or not failed[:, : len(first.headings)].any():
+    if result.rotor_simulation is not None or not failed[:, : len(first.headings)].any():
         return first
     second = _fitted_model(result, headings, closed, inputs, long_shift=True)
     return second if _failed(second).sum() < failed.sum() else first
@@ -186,7 +186,7 @@ def _failed(model: LinearModel) -> np.ndarray:
 
 
 def _fitted_model(
-    result: LoadCaseResult,
+    result: CaseSolution,
     headings: Sequence[float] | None,
     closed: bool,
     inputs: Sequence[str],
@@ -212,7 +212,7 @@ def _fitted_model(
     equations, waves, channels = solved.equations, solved.waves, solved.channels
 
     # The reduction approximates the frequency-dependent forces by rational functions.
-    fit_rotor = result.rotor is not None
+    fit_rotor = result.rotor_simulation is not None
     _, band_top = equations.band
     reduction = solved.reduced(
         columns,
@@ -237,7 +237,7 @@ def _fitted_model(
     return replace(model, check=check, alerts=alerts)
 
 
-def _solved(result: LoadCaseResult, response: Response, inputs: Sequence[str]) -> SolvedCase:
+def _solved(result: CaseSolution, response: Response, inputs: Sequence[str]) -> SolvedCase:
     """Return the equations of a load case, with the cyclic pitch if `inputs` asks for it."""
     if INDIVIDUAL_PITCH not in inputs:
         return solved_case(result, _outputs(result), response)
@@ -274,7 +274,7 @@ def _compared(
     )
 
 
-def _outputs(result: LoadCaseResult) -> LinearOutputs:
+def _outputs(result: CaseSolution) -> LinearOutputs:
     """Return the channels. Of a turning rotor those of a blade are the mean of all blades."""
     outputs = result.point.outputs
     if not result.point.cyclic.names:
@@ -283,11 +283,11 @@ def _outputs(result: LoadCaseResult) -> LinearOutputs:
     return replace(outputs, names=tuple(names))
 
 
-def _wind_inputs(result: LoadCaseResult, equations: LinearEquations) -> dict[str, str]:
+def _wind_inputs(result: CaseSolution, equations: LinearEquations) -> dict[str, str]:
     return equations.winds if result.point.wind_speed else {}
 
 
-def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
+def _assembled(result: CaseSolution, reduction: Reduction, loop: Loop) -> LinearModel:
     """Join the rational fits of `reduction` and the rotor of `loop` into one state space.
 
     The model gets the means of the load case as its operating point, and a description in words.
@@ -329,7 +329,7 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
 
 
 def _reference(
-    result: LoadCaseResult,
+    result: CaseSolution,
     loop: Loop,
     wave_loads: np.ndarray,
     channels: ChannelResponse,
@@ -365,7 +365,7 @@ def _reference(
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :wave_count] = solved[..., columns[:wave_count]]
         # Skip the first wind input of a simulated rotor, whose `to_wind` is not linear.
-        first = 0 if result.rotor is None else 1
+        first = 0 if result.rotor_simulation is None else 1
         if result.point.system.linear_turbine.turbulence is not None:
             wind_count = 0  # the inputs of `analyse` include the turbulence correlated with them
         for k in range(first, min(wind_count, len(WINDS), solved.shape[2] - channels.headings)):

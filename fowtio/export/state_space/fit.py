@@ -14,7 +14,7 @@ from fowtio.analysis.batches import Batch
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.refinement import solve_accurately
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.export.state_space.loops import with_closed_loop
@@ -58,7 +58,7 @@ def in_still_water(case: LoadCase) -> LoadCase:
     return replace(case, sea=SeaState(kind="still"), more_seas=())
 
 
-def with_resolved_loads(result: LoadCaseResult, *, members: bool = False) -> LoadCaseResult:
+def with_resolved_loads(result: CaseSolution, *, members: bool = False) -> CaseSolution:
     """Return a load case with the further frequencies that an interpolation of its loads needs.
 
     The grid of `analyse` resolves the peaks of the spectra. Weakly damped lines also resonate where
@@ -76,7 +76,7 @@ def with_resolved_loads(result: LoadCaseResult, *, members: bool = False) -> Loa
         point=result.point,
         omega=result.omega,
         drift=result.drift,
-        rotor=result.rotor,
+        rotor=result.rotor_simulation,
         resolved_lines=resolved_lines,
         dense_below=band_top,
     )
@@ -103,7 +103,7 @@ class SolvedCase:
     if there are any.
     """
 
-    result: LoadCaseResult
+    result: CaseSolution
     equations: LinearEquations
     waves: WaveForce
     channels: ChannelResponse
@@ -135,7 +135,7 @@ def _cached_fit(fit: Callable[..., Any], *arguments: object, **options: object) 
     return disk_cached(fit.__name__, key, lambda: fit(*arguments, **options))
 
 
-def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Response) -> SolvedCase:
+def solved_case(result: CaseSolution, outputs: LinearOutputs, response: Response) -> SolvedCase:
     """Return the linear equations and wave loads of a load case, for fitting a state space.
 
     `outputs` defines the channels. Every force is linearised as in `response`, which is that of
@@ -144,7 +144,11 @@ def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Respon
     """
     outputs = turbine_outputs(outputs) if result.model.moving_base else outputs
     system = result.point.system
-    system = replace(system, rotor=result.rotor.response) if result.rotor else system
+    system = (
+        replace(system, rotor_response=result.rotor_simulation.response)
+        if result.rotor_simulation
+        else system
+    )
     channels = channel_response(outputs, response)
     equations = solved_equations(system, outputs, response)
     waves = wave_loads(equations, response, channels.to_wave)
@@ -182,9 +186,7 @@ def heading_columns(name: str, headings: Sequence[float], known: np.ndarray) -> 
     return {f"{name}_{k + 1}" if k else name: column for k, column in enumerate(columns)}
 
 
-def response_to(
-    result: LoadCaseResult, headings: Sequence[float]
-) -> tuple[Response, dict[str, int]]:
+def response_to(result: CaseSolution, headings: Sequence[float]) -> tuple[Response, dict[str, int]]:
     """Return the response of a load case, solved again if it lacks some wave `headings` [rad].
 
     The second result maps the name of each wave input to its index among the response's headings.
@@ -195,6 +197,6 @@ def response_to(
     if not is_solved.all():
         excitation = with_headings(response.excitation, np.array(headings)[~is_solved])
         response = point_response(
-            result.model, result.point, excitation, result.solver_settings, result.rotor
+            result.model, result.point, excitation, result.solver_settings, result.rotor_simulation
         )
     return response, heading_columns("wave", headings, response.excitation.heading)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.export.state_space.individual_pitch import pitch_feedthrough
 from fowtio_model.blocks import Block, Signals
 from fowtio_model.dynamics.dofs import reindex
@@ -43,14 +43,14 @@ class Loop:
     sensors: Signals = field(default_factory=dict)
 
 
-def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> LinearEquations:
+def with_closed_loop(result: CaseSolution, equations: LinearEquations) -> LinearEquations:
     """Return the equations for the fits: in steady wind, their rotor has the `CONTROLS` too."""
-    if result.point.controlled is None or result.rotor is not None:
+    if result.point.controlled is None or result.rotor_simulation is not None:
         return equations
     return replace(equations, rotor=result.point.controlled.in_wind.tangent.loop(closed=True))
 
 
-def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
+def rotor_loop(result: CaseSolution, reduction: Reduction, *, closed: bool) -> Loop:
     """Return the rotor and controller of a load case, in closed or open loop.
 
     `reduction` holds the state-space fits of the load case, and must be that of the closed loop.
@@ -82,7 +82,7 @@ def operates(case: LoadCase) -> bool:
     return case.wind_speed > 0 and case.parked is None
 
 
-def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loop:
+def _with_pitch_input(result: CaseSolution, equations: LinearEquations) -> Loop:
     """Return a turbine at constant rotor speed, with the blade pitch as its only control."""
     point = result.point
     turbine = point.system.linear_turbine

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError, ModelError
@@ -318,7 +318,7 @@ def write_moordyn(
     return write_file(path, "\n".join(text) + "\n")
 
 
-def _time_step(system: MooringSystem, dynamics: LineDynamics, segments: NDArray) -> float:
+def _time_step(system: MooringSystem, dynamics: LineDynamics, segments: np.ndarray) -> float:
     """Return a step [s] that is stable for the axial waves and the damping of all segments."""
     size, mass = system.length / segments, system.mass_per_length
     stiffness = np.maximum(system.axial_stiffness, dynamics.dynamic_stiffness)
@@ -404,7 +404,7 @@ def _points_text(system: MooringSystem, version: int) -> list[str]:
 
 
 def _lines_text(
-    system: MooringSystem, type_of_line: NDArray, version: int, segments: NDArray
+    system: MooringSystem, type_of_line: np.ndarray, version: int, segments: np.ndarray
 ) -> list[str]:
     """Return the text lines of the section of mooring lines for MoorDyn 1 or 2."""
     text = [

@@ -14,11 +14,11 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.correction import corrected
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import FowtioError
 from fowtio.lifetime.load_cases import signed_angle, within_turbine_data
 from fowtio.lifetime.moorings.line_loads import MooringExtremes, MooringLoads, mooring_loads
@@ -126,7 +126,7 @@ def broken_lines(
 
 def analyse_adrift(
     model: Model, case: LoadCase, settings: Settings, intact: MooringLoads
-) -> tuple[LoadCaseResult, np.ndarray]:
+) -> tuple[CaseSolution, np.ndarray]:
     """Analyse a load case at the position to which the floater drifts after a line has broken.
 
     The results are the response in axes that follow the floater, and the offset (6,) of these axes.
@@ -140,7 +140,7 @@ def analyse_adrift(
     Raises
     ------
     FowtioError, ValueError
-        As `analyse`, or the floater drifts free.
+        As `solve_model`, or the floater drifts free.
     """
     assert model.mooring is not None
     yaw = 5  # its index in an offset
@@ -174,7 +174,7 @@ def analyse_adrift(
 
 def _analyse_at(
     model: Model, case: LoadCase, settings: Settings, offset: np.ndarray
-) -> tuple[LoadCaseResult, np.ndarray]:
+) -> tuple[CaseSolution, np.ndarray]:
     """Analyse a load case in axes moved by a horizontal offset (6,) of the platform.
 
     Returns the result, and the mean platform position (6,) in these axes.
@@ -183,7 +183,7 @@ def _analyse_at(
     yaw = offset[5]
     current = _turned_current(model.current, yaw)
     moved_model = replace(model, mooring=seen_from(model.mooring, offset), current=current)
-    (result,) = analyse(moved_model, [_turned_case(case, yaw)], settings)
+    (result,) = solve_model(moved_model, [_turned_case(case, yaw)], settings)
     assert result.response.restoring is not None
     return result, result.response.restoring.mean
 
@@ -212,7 +212,7 @@ def _turned_current(current: Current | None, yaw: float) -> Current | None:
     return current and current.turned(lambda heading: _turned(heading, yaw))
 
 
-def _alerts(result: LoadCaseResult) -> list[Alert]:
+def _alerts(result: CaseSolution) -> list[Alert]:
     """Return the warnings of a result that do not follow from any broken line; raise its errors."""
     alerts = [a for a in all_alerts(result.model, [result]) if a.code not in _EXPECTED]
     require_plausible(alerts)

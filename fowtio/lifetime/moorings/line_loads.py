@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.lifetime.load_cases import signed_angle
 from fowtio_model.catalogue import Location, definition, located_at
 from fowtio_model.conventions import attitude
@@ -129,7 +129,7 @@ class MooringLoads:
     extremes: MooringExtremes | None
 
 
-def mooring_loads(result: LoadCaseResult, ropes: Sequence[int]) -> MooringLoads:
+def mooring_loads(result: CaseSolution, ropes: Sequence[int]) -> MooringLoads:
     """Reduce the result of a load case to the mooring loads that the design checks need.
 
     Only a load case with hours has tension cycles for fatigue, and only one with a safety factor
@@ -164,7 +164,7 @@ def _at_both_ends(ends: Sequence[Statistics], name: str) -> np.ndarray:
     return np.stack([getattr(end, name) for end in ends], axis=1)
 
 
-def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles:
+def _cycles(result: CaseSolution, ends: Sequence[Statistics]) -> TensionCycles:
     """Return the spectral data for the tension fatigue at points along each mooring line.
 
     `ends` are the tension statistics at the ends A and B. Only dynamic lines have inner points.
@@ -199,7 +199,7 @@ def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles
 
 
 def _extremes(
-    result: LoadCaseResult, ends: Sequence[Statistics], ropes: list[int]
+    result: CaseSolution, ends: Sequence[Statistics], ropes: list[int]
 ) -> MooringExtremes:
     """Return the extreme tensions, anchor angles, rope clearances and positions of a load case.
 
@@ -251,7 +251,7 @@ def _seabed_contact(
 
 
 def _design_offsets(
-    result: LoadCaseResult, tension: Statistics, state: MooringState, ropes: list[int]
+    result: CaseSolution, tension: Statistics, state: MooringState, ropes: list[int]
 ) -> np.ndarray:
     """Return the most probable offsets (k, 6) at the extremes of the quasi-static tensions.
 
@@ -273,7 +273,7 @@ def _design_offsets(
     return state.offset + np.vstack([at_maximum, at_minimum[ropes]])
 
 
-def _envelope(result: LoadCaseResult) -> np.ndarray:
+def _envelope(result: CaseSolution) -> np.ndarray:
     """Return the ellipse (points, 2) [m] within which the floater moves in the horizontal plane.
 
     It is the curve of constant Gaussian density that touches the circle of the expected maximum

@@ -338,7 +338,7 @@ def _rotor_step(
     """
     if job.point.controlled is None:
         return trim.blade_pitch, torque, 0.0
-    rotor = job.point.controlled.rotor
+    rotor = job.point.controlled.rotor_and_controller
     start = job.start
     pitch_step = 0.0
     slopes = rotor_derivatives(

@@ -13,7 +13,7 @@ from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.results.checks import (
     conditions,
     equilibrium,
@@ -141,7 +141,7 @@ def case_alerts(model: Model, case: LoadCase, settings: Settings) -> list[Alert]
     return alerts + run_checks("case_settings", (model, case, settings), [case.name])
 
 
-def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
+def loads_alerts(model: Model, loads: Iterable[CaseSolution]) -> tuple[Alert, ...]:
     """Return what is wrong or doubtful in the results of load cases.
 
     Returns
@@ -165,7 +165,7 @@ def operating_point_alerts(operating_points: OperatingPoints) -> tuple[Alert, ..
     )
 
 
-def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
+def all_alerts(model: Model, loads: Iterable[CaseSolution]) -> tuple[Alert, ...]:
     """Return the alerts of a model and of the results of its load cases, errors first."""
     items = list(loads)
     cases, points = [item.case for item in items], [item.point for item in items]

@@ -13,7 +13,7 @@ from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent
 from fowtio.report.quantities import channel_phrase
@@ -244,14 +244,14 @@ def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
     "regular_wave",
     "The amplitude in one regular wave is 1.414 times the standard deviation.",
 )
-def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _regular_waves(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report how the statistics apply to a load case with regular waves."""
     if not any(sea.regular for sea in item.case.seas):
         return
     statistics = item.statistics
     cause = "the sea consists of regular waves (WaveMod 1, 5 or 7)"
     has_random_amplitude = (statistics.nonlinearity > CONSTANT_AMPLITUDE) & (statistics.std > 0)
-    if item.rotor is not None or has_random_amplitude.any():
+    if item.rotor_simulation is not None or has_random_amplitude.any():
         yield Finding(
             "random_amplitudes",
             f"Some extremes and fatigue loads are too large, because {cause}. The rotor channels,"

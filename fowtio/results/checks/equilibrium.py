@@ -314,7 +314,7 @@ def stall_drives(point: OperatingPoint, mode: str) -> bool:
 
 def _thrust_drives(point: OperatingPoint, omega: float) -> bool:
     """Whether the closed-loop thrust grows as the hub moves downwind, at omega [rad/s]."""
-    if point.system.rotor is None:
+    if point.system.rotor_response is None:
         return False
-    thrust = point.system.rotor.equations(np.array([omega]), ("surge",))[0]
+    thrust = point.system.rotor_response.equations(np.array([omega]), ("surge",))[0]
     return bool(thrust[0, THRUST, 0].imag > 0)

@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import ERROR
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN
@@ -56,7 +56,7 @@ def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding
 
 
 @check("loads", "unstable", "Check the signs: positive terms oppose the motion.", severity=ERROR)
-def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _converged_terms(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report modes that the converged linearisation of the user's forces makes unstable.
 
     The modes of the operating point have only the initial coefficients of iterated forces.
@@ -101,7 +101,7 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     "force_tangent",
     "Check that static returns K = -df/dx, or linearise the force over the motion.",
 )
-def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _force_tangent(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report a user force that deviates from its tangent within the range of the motion.
 
     The analysis represents the force by its tangent at the mean position. To test that, each DOF is

@@ -12,7 +12,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.point_system import added_damping
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.report.quantities import channel_phrase, compared_channels
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.checks.results import DAMPING_MARGIN, has_drag
@@ -68,7 +68,7 @@ def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -
 
 
 @check("loads", "frequency_grid", _EXTEND)
-def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _response_in_range(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report a channel with a noticeable part of its variance outside the frequency range.
 
     The PSD is extrapolated to the default range, as a constant below and with ω⁻⁵ above.
@@ -100,7 +100,7 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     "unresolved_resonance",
     "Increase NFreq or refine FreqFile. Give a motion without damping drag, AddBLin or AddBQuad.",
 )
-def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _peaks_resolved(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report spectral peaks that the grid does not resolve, and a failed iteration with them."""
     if not item.unresolved_peaks:
         return
@@ -120,7 +120,7 @@ def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield Finding("iteration", f"With the unresolved peak in {item.case.name!r}, {failure}.")
 
 
-def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
+def _relevant_spectra(item: CaseSolution) -> np.ndarray:
     """Return the PSDs (c, n) of the outputs, with zeros for those of negligible size."""
     outputs = item.point.outputs
     spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra.total)
@@ -130,7 +130,7 @@ def _relevant_spectra(item: LoadCaseResult) -> np.ndarray:
 
 
 @check("loads", "undamped", "Add damping to this motion with Cd, AxCd, AddBLin or AddBQuad.")
-def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _undamped(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report each channel with an undamped resonance once, by the most specific test."""
     reported: set[str] = set()
     for test in (_finite_duration, _stationary, _without_drag):
@@ -141,7 +141,7 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
                 reported.update(finding.channels)
 
 
-def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _without_drag(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report large platform motions that a resonance dominates because there is no drag.
 
     Without drag a resonance has radiation damping alone, which is near zero for slow motions.
@@ -174,7 +174,7 @@ def _without_drag(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _stationary(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report a resonance that is too narrow to become stationary within one sea state.
 
     A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max.
@@ -206,7 +206,7 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _finite_duration(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report an undamped resonance that holds a noticeable part of the variance of its motion.
 
     The model adds damping to such a motion, which represents the finite duration of a sea state.
@@ -233,7 +233,7 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 @check("loads", "light_damping", "Vary the damping of this mode, and compare the results.")
-def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _damping_sensitivity(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report the resonance at which slightly more damping would reduce σ of a design channel most.
 
     The variance of a resonance is inversely proportional to its damping ratio ζ, so another Δζ
@@ -273,22 +273,25 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
 
 
 @check("loads", "sampling_error", "For more records, raise NRealisations.", severity=INFO)
-def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _sampling_error(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report the rotor channel whose simulated σ has the largest standard error, if it is large.
 
     A channel that rarely leaves a limit of the controller has few events in the records.
 
     The σ of an almost constant channel, such as the power above rated wind, is negligible.
     """
-    if item.rotor is not None and (error := item.rotor.std_error.max()) > SAMPLING_ERROR:
-        channel = ROTOR_CHANNELS[item.rotor.std_error.argmax()]
+    if (
+        item.rotor_simulation is not None
+        and (error := item.rotor_simulation.std_error.max()) > SAMPLING_ERROR
+    ):
+        channel = ROTOR_CHANNELS[item.rotor_simulation.std_error.argmax()]
         k = item.statistics.index(channel)
         varies = item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k])
         yield Finding(
             "rotor",
             f"The standard deviation of the {channel_phrase(channel)} in {item.case.name!r} has a"
             f" random error of about {100 * error:.2g} %, because it comes from a simulation of"
-            f" {len(item.rotor.signals.probability)} wind records.",
+            f" {len(item.rotor_simulation.signals.probability)} wind records.",
             effect=error if varies and design_channels([channel]) else None,
             size=error,
             channels=[channel],
@@ -332,7 +335,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
 
 
 @check("loads", "sea_spectrum", "Increase NFreq, or add frequencies to FreqFile.")
-def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _resolved(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report a JONSWAP or Pierson–Moskowitz sea whose variance the grid misses by over 5 %."""
     case, grid = item.case, item.response.excitation.omega
     for sea in case.seas:

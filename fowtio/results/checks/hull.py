@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.validity import waterplane_area
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.morison import reversed_tapers
@@ -423,7 +423,7 @@ def _seabed_near_keel(model: Model) -> Iterator[Finding]:
 
 
 @check("loads", "coefficient_depth", _RECOMPUTE)
-def _wave_numbers(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _wave_numbers(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Compare the wave numbers of another depth, at the frequencies at which waves move the hull.
 
     The horizontal force of a long wave is proportional to its wave number.
@@ -457,7 +457,7 @@ def _wave_numbers(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     "Switch on the MacCamy-Fuchs correction (MCF in HydroDyn and MCFD in SeaState), or use fowtio"
     " loads, which adds it.",
 )
-def _thick_columns(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _thick_columns(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report a DEL of the tower that comes from waves too short for Morison's equation.
 
     Its spectrum is scaled as the force on the thickest column at the surface. The DEL follows by

@@ -6,7 +6,7 @@ from itertools import compress
 from fowtio.alerts import INFO
 from fowtio.analysis.linear_range import LARGE_OFFSETS, ROTATION, SHAPE, TAUT, nonlinearities
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.results.checks.registry import Finding, check
 from fowtio.results.corrections import corrected_subject
 from fowtio_model.mooring.channels import is_tension
@@ -22,7 +22,7 @@ _ERRORS = {  # by kind: the affected results, and how wrong they can be
 
 
 @check("loads", "corrected", "", INFO)
-def _corrected(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _corrected(model: Model, item: CaseSolution) -> Iterator[Finding]:
     if (correction := item.correction) is None:
         return
     yield Finding(
@@ -36,21 +36,21 @@ def _corrected(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 @check("loads", "large_motion", _SIMULATE)
-def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _large_motions(model: Model, item: CaseSolution) -> Iterator[Finding]:
     yield from _uncorrected(item, ROTATION, LARGE_OFFSETS)
 
 
 @check("loads", "taut_line", _SIMULATE)
-def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _taut_lines(model: Model, item: CaseSolution) -> Iterator[Finding]:
     yield from _uncorrected(item, TAUT)
 
 
 @check("loads", "line_shape", _SIMULATE)
-def _changing_shapes(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _changing_shapes(model: Model, item: CaseSolution) -> Iterator[Finding]:
     yield from _uncorrected(item, SHAPE)
 
 
-def _uncorrected(item: LoadCaseResult, *kinds: str) -> Iterator[Finding]:
+def _uncorrected(item: CaseSolution, *kinds: str) -> Iterator[Finding]:
     """Report the effects of some kinds that the statistics of a load case lack."""
     for effect in nonlinearities(item, kinds):
         results, error = _ERRORS[effect.kind]

@@ -11,7 +11,7 @@ from fowtio.analysis.frequencies import ALERT_TOLERANCE
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.validity import waterplane_area
 from fowtio.report.quantities import channel_phrase, compared_channels
 from fowtio.results.checks.registry import Finding, check
@@ -53,7 +53,7 @@ def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Find
 
 
 @check("loads", "data_range", _EXTEND)
-def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _data_cover_response(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report the design channel whose DEL depends most on the excitation outside the data.
 
     A resonance can make that response large even if those waves have little energy. The DEL of a
@@ -114,7 +114,7 @@ def _stands_out(grid: np.ndarray, factor: float) -> np.ndarray:
     return steps[1:-1] > factor * np.maximum(steps[:-2], steps[2:])
 
 
-def _excitation_error(model: Model, item: LoadCaseResult) -> np.ndarray:
+def _excitation_error(model: Model, item: CaseSolution) -> np.ndarray:
     """Return the relative error (frequencies,) of the extrapolated excitation, at most 1.
 
     Above the data, the error of each load counts with its share in the work of the waves.
@@ -158,7 +158,7 @@ def _variances(case: LoadCase, omega: np.ndarray) -> np.ndarray:
 
 
 @check("loads", "drift_range", _EXTEND_QTF)
-def _drift_covers_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _drift_covers_waves(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report an offset that lacks the mean drift of the waves outside the second-order data.
 
     As in HydroDyn, those waves exert no force. The estimate continues the force at each end of the
@@ -248,7 +248,7 @@ def _sum_forces_cover_waves(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 
 @check("loads", "drift_pairs", "Compute the second-order forces for all pairs of periods.")
-def _missing_pairs(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _missing_pairs(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report slow resonances that pairs of waves with Newman's approximation excite.
 
     It suits the long periods of the horizontal motions, but can underestimate the forces in heave,

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import INFO
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.results.checks.hull import cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
@@ -441,7 +441,7 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
 
 
 @check("loads", "cable", "Change the length or the buoyancy of the cable.")
-def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _cables(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report power cables that are unconverged, in compression, or beyond their limits.
 
     The limits are the user's. A cable in compression can buckle, which the model omits.

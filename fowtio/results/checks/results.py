@@ -10,7 +10,7 @@ from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.linear_range import CAPSIZING_ANGLE, largest_angles, largest_offset
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks.equilibrium import (
     STALL_REMEDY,
@@ -43,7 +43,7 @@ _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to 
 
 
 @check("loads", "unstable", "Check the damping.", severity=ERROR)
-def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _unstable(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report modes that are unstable even with the drag of the load case.
 
     Drag limits an unstable motion; a small limit cycle is negligible in waves. A mode that hardly
@@ -75,7 +75,7 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             yield Finding(name, text, size=-ratio, remedy=remedy)
 
 
-def _growth(item: LoadCaseResult, mode: str, ratio: float) -> float:
+def _growth(item: CaseSolution, mode: str, ratio: float) -> float:
     """Return the logarithm of the factor by which an unstable mode grows within the duration."""
     modes = item.point.modes
     omega = modes.frequency[modes.names.index(mode)]
@@ -158,19 +158,20 @@ def has_drag(point: OperatingPoint) -> bool:
     "rotor_convergence",
     "Check the controller's gains, and compare the load case with fowtio openfast.",
 )
-def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _rotor_convergence(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report if the iteration between rotor simulation and floater has not converged.
 
     The passes do not converge if the controller drives a strong limit cycle.
     """
-    if item.rotor is not None and not item.rotor.residual < PASS_TOLERANCE:
+    rotor = item.rotor_simulation
+    if rotor is not None and not rotor.residual < PASS_TOLERANCE:
         yield Finding(
             "passes",
             f"The fore-aft responses in {item.case.name!r} are uncertain, because the iteration"
             " between the rotor's simulation and the floater did not converge in"
-            f" {item.rotor.passes} passes. Its residual is {item.rotor.residual:.2g}, and the"
+            f" {rotor.passes} passes. Its residual is {rotor.residual:.2g}, and the"
             f" tolerance is {PASS_TOLERANCE:g}.",
-            size=item.rotor.residual,
+            size=rotor.residual,
         )
 
 
@@ -194,14 +195,14 @@ def shutdown_speed(model: Model, rated: float) -> float:
 @check(
     "loads", "overspeed", "Check the gains of the controller, or find better ones with fowtio tune."
 )
-def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _overspeed(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report an expected maximum rotor speed above that at which the turbine shuts down.
 
     A shutdown changes the loads, and is not modelled.
     """
-    if item.rotor is None or item.point.controlled is None:
+    if item.rotor_simulation is None or item.point.controlled is None:
         return
-    rated = item.point.controlled.rotor.controller.torque.rated_speed
+    rated = item.point.controlled.rotor_and_controller.controller.torque.rated_speed
     limit = shutdown_speed(model, rated)
     highest = float(item.statistics.maximum[item.statistics.index("RotSpeed")])
     if highest > limit:
@@ -220,7 +221,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 @check("loads", "large_motion", "Check the moorings, the stability and the sea state.", ERROR)
-def _impossible_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _impossible_motions(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report expected maxima of heel, yaw, offset and heave that no model of fowtio follows."""
     largest, case_name = item.largest, item.case.name
     invalid = f"The results of {case_name!r} are not valid, because"
@@ -240,7 +241,7 @@ def _impossible_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]
 
 
 @check("loads", "air_gap", "Raise the tower base, or check this sea with a nonlinear model.")
-def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _air_gap(model: Model, item: CaseSolution) -> Iterator[Finding]:
     """Report wave crests that reach the tower base, and troughs that expose the keel.
 
     Both follow from the wave elevation relative to the moving hull, at the tower axis.
@@ -284,7 +285,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 @check("loads", "slack_line", "Check the snap loads with fowtio openfast.")
-def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+def _slack_lines(model: Model, item: CaseSolution) -> Iterator[Finding]:
     if model.mooring is not None:
         yield from slack_lines(item.linear_statistics, model.mooring, item.case.name)
 

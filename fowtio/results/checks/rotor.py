@@ -141,7 +141,7 @@ def _fitted_at_lower_wind(model: Model, point: OperatingPoint) -> Iterator[Findi
 
 def _acting_controller(point: OperatingPoint) -> str:
     """Return the source of the controller in an operating point; empty in open loop."""
-    return point.controlled.rotor.controller.source if point.controlled else ""
+    return point.controlled.rotor_and_controller.controller.source if point.controlled else ""
 
 
 @check(

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio.alerts import Alert
 from fowtio.analysis.farm.model import Farm
@@ -90,12 +89,12 @@ class Source:
         return self.study.parts.mooring or (self.deck.mooring_path if self.deck else None)
 
     @property
-    def tower_base_tube(self) -> NDArray | None:
+    def tower_base_tube(self) -> np.ndarray | None:
         """Diameter and wall at the tower base [m], if the study gives them."""
         return self.study.parts.tower_tube
 
     @property
-    def ballast_stiffness(self) -> NDArray | float:
+    def ballast_stiffness(self) -> np.ndarray | float:
         """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
         hydrodyn = self.hydrodyn if self.study.parts.stiffness is None else None
         stiffness = hydrodyn.ballast_stiffness if hydrodyn else None
@@ -109,7 +108,7 @@ class Source:
         return joined(self.modules.hydrodyn_masses)
 
     @property
-    def body_points(self) -> list[NDArray]:
+    def body_points(self) -> list[np.ndarray]:
         """The reference points (3,) of HydroDyn's potential-flow bodies, or else the origin [m]."""
         bodies = self.hydrodyn.bodies if self.hydrodyn else ()
         return [np.asarray(body.position, float) for body in bodies] or [np.zeros(3)]

@@ -12,7 +12,7 @@ import scipy
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.series.record import MEAN_REMOVED, PLATFORM
 from fowtio.study.references import Reference
@@ -81,7 +81,7 @@ class RecordObservation:
 
     reference: Reference
     records: Records
-    initial: LoadCaseResult
+    initial: CaseSolution
 
     @property
     def case(self) -> LoadCase:
@@ -206,7 +206,7 @@ class RecordObservation:
     def _waves(self) -> np.ndarray:
         return self._periodogram(self.records.cut_waves)
 
-    def _model(self, result: LoadCaseResult, name: str) -> np.ndarray:
+    def _model(self, result: CaseSolution, name: str) -> np.ndarray:
         """Return the variance (2, frequencies) of a channel of the model on the recorded grid.
 
         The first row is the linear response to the recorded waves, and the second is all the rest.

@@ -11,7 +11,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.formats.openfast.edit import relative_path
@@ -112,7 +112,7 @@ class VariedCondition:
         return self.changes[0].subject
 
 
-def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[StudyChange]:
+def switches(result: CaseSolution, constant: Collection[str]) -> Iterator[StudyChange]:
     """Yield the changes that switch one part of the model of a solved load case on or off.
 
     `constant` names the channels that do not vary in the reference.
@@ -174,9 +174,7 @@ def _drift_file(files: Sequence[Path], deck: Path | None) -> Path | None:
     return None
 
 
-def _other_dofs(
-    result: LoadCaseResult, constant: Collection[str]
-) -> Iterator[tuple[str, list[str]]]:
+def _other_dofs(result: CaseSolution, constant: Collection[str]) -> Iterator[tuple[str, list[str]]]:
     """Yield the degrees of freedom with one part locked or freed, each after its subject."""
     model = result.model
     possible = (*PLATFORM_DOFS, *TOWER_MODES, *model.structure.rotor_dofs)
@@ -220,7 +218,7 @@ def _in_row(subject: str, cells: str, case: LoadCase, fitted: int = 1) -> StudyC
     return StudyChange(subject=subject, setting=f"{cells} in LOAD CASES", case=case, fitted=fitted)
 
 
-def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[VariedCondition]:
+def conditions(result: CaseSolution, known: Collection[str]) -> Iterator[VariedCondition]:
     """Yield the conditions of a solved load case that can vary, except for the `known` ones."""
     case, model = result.case, result.model
     possible = [_current(result)]
@@ -323,7 +321,7 @@ def _blade_pitch(case: LoadCase, parked: Parked) -> VariedCondition:
     return _scalar("blade pitch", "BladePitch", degrees, case_with, present=present, probe=probe)
 
 
-def _turbulence(result: LoadCaseResult) -> VariedCondition:
+def _turbulence(result: CaseSolution) -> VariedCondition:
     """Return whole per cent of intensity, but within their range the classes of IEC 61400-1."""
     case = result.case
 
@@ -348,7 +346,7 @@ def _turbulence(result: LoadCaseResult) -> VariedCondition:
     return VariedCondition(changes=tuple(changes), coordinates=distances, probes=np.array([[0.03]]))
 
 
-def _current(result: LoadCaseResult) -> VariedCondition:
+def _current(result: CaseSolution) -> VariedCondition:
     """Return currents of any direction.
 
     Their coordinates are the drag |U| U, which moves the floater, and the speed, which damps it.

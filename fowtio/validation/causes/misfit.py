@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.alerts import FAIL
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.validation.criteria import RAO, REPLAY, SMALL_MEAN, Check
 from fowtio.validation.evaluation import negligible_quantities
 from fowtio.validation.results import ChannelComparison, SpectralValidation, Validation
@@ -75,7 +75,7 @@ class Misfit:
         has_vanished = np.array([check.stage not in stages for check in self.checks])
         return np.where(np.isnan(values) | has_vanished, self.model, values)
 
-    def predicted(self, result: LoadCaseResult) -> np.ndarray:
+    def predicted(self, result: CaseSolution) -> np.ndarray:
         """Return the predicted statistic (checks,) behind each check; that of an RAO is σ."""
         statistics = result.statistics
         rows = {name: row for row, name in enumerate(statistics.names)}
@@ -108,7 +108,7 @@ def check_values(channel: ChannelComparison, check: Check) -> tuple[float, float
     return getattr(errors, check.quantity), getattr(errors, f"{check.quantity}_reference")
 
 
-def misfit_of(comparison: Validation, prediction: LoadCaseResult) -> Misfit:
+def misfit_of(comparison: Validation, prediction: CaseSolution) -> Misfit:
     """Return the misfit of a comparison, whose load case has this `prediction`."""
     channels = (*comparison.channels, *comparison.constant)
     errors = {channel.name: channel.prediction for channel in channels}

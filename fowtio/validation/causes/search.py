@@ -17,7 +17,7 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.variants import analyse_variant
 from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import WAVE
@@ -142,7 +142,7 @@ class _Experiments:
             self.models[change] = built.with_changes_of(self.points.model)
         return self.models.get(change, self.points.model)
 
-    def _solved(self, change: StudyChange) -> LoadCaseResult:
+    def _solved(self, change: StudyChange) -> CaseSolution:
         # No check is of an extreme, and only the extremes of design need locked rotors.
         case = replace(change.case, safety=0.0)
         with silenced():

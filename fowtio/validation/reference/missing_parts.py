@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import FormatError
 from fowtio.formats.deck.fast7_input import read_module
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
@@ -79,7 +79,7 @@ def deck_switches(primary: Path) -> dict[str, int | bool]:
 
 
 def lacking_parts(
-    result: LoadCaseResult, reference: Reference, source: SeriesSource, record: Record
+    result: CaseSolution, reference: Reference, source: SeriesSource, record: Record
 ) -> tuple[Lack, ...]:
     """Return what a record has and the model lacks, unless the study excludes its channel.
 
@@ -122,7 +122,7 @@ def lacking_parts(
     )
 
 
-def _absent_parts(result: LoadCaseResult) -> Iterator[tuple[str, str]]:
+def _absent_parts(result: CaseSolution) -> Iterator[tuple[str, str]]:
     """Yield each channel that cannot vary in the model, with the part that it would need."""
     point = result.point
     free = set(point.system.dofs) - set(point.system.constrained)

@@ -13,7 +13,7 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import (
     NOTE,
@@ -154,7 +154,7 @@ class Records:
 
 
 def reference_records(
-    reference: Reference, result: LoadCaseResult, sources: Sequence[SeriesSource] | None = None
+    reference: Reference, result: CaseSolution, sources: Sequence[SeriesSource] | None = None
 ) -> Records:
     """Read the channels that a reference has in common with the result of its load case.
 
@@ -207,7 +207,7 @@ def reference_records(
     return replace(records, findings=(*records.findings, *findings), lacking=lacking)
 
 
-def _with_wind_at_hub(records: Records, height: float, result: LoadCaseResult) -> Records:
+def _with_wind_at_hub(records: Records, height: float, result: CaseSolution) -> Records:
     """Raise the mean wind from a height [m] to the hub; the turbulence has the same σ there."""
     shear = result.model.shear if result.case.shear is None else result.case.shear
     gain = (result.point.structure.hub_height / height) ** shear - 1
@@ -302,7 +302,7 @@ def finding_alerts(findings: Iterable[ChannelFinding]) -> list[Alert]:
     ]
 
 
-def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
+def comparable_channels(result: CaseSolution) -> dict[str, str]:
     """Return the SI unit of each channel that can be compared with a record.
 
     The rotor channels are left out without a controller. So are the blade channels of a parked
@@ -335,7 +335,7 @@ def check_recorded_sea(model: Model, case: LoadCase, reference: Reference) -> No
 
 
 def _check_scale(
-    source: str, waves: np.ndarray, step: float, reference: Reference, result: LoadCaseResult
+    source: str, waves: np.ndarray, step: float, reference: Reference, result: CaseSolution
 ) -> None:
     """Raise ModelError if the median wave periods of record and load case differ twofold or more.
 
@@ -380,7 +380,7 @@ def _along_wind(
 
 
 def _propagation(
-    reference: Reference, result: LoadCaseResult, findings: list[ChannelFinding]
+    reference: Reference, result: CaseSolution, findings: list[ChannelFinding]
 ) -> Propagation | None:
     """Return what is needed to transfer the wave elevation from the probe to the origin.
 
@@ -395,7 +395,7 @@ def _propagation(
     return None
 
 
-def _datum(reference: Reference, result: LoadCaseResult) -> dict[str, float]:
+def _datum(reference: Reference, result: CaseSolution) -> dict[str, float]:
     """Return, by channel, the value to add to records that were zeroed.
 
     It is the model's value at rest, or its predicted mean if the means of the records were removed.

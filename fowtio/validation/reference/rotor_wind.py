@@ -110,10 +110,14 @@ def recorded_rotor_wind(
     assert turbine is not None
     load = _load(turbine, records)
     if load is None:
-        if records.wind is None or wind is None or not isinstance(point.rotor, RotorSensitivity):
+        if (
+            records.wind is None
+            or wind is None
+            or not isinstance(point.wind_sampling, RotorSensitivity)
+        ):
             return None
         # The wind within the disk has the part of the hub wind's variance that the average loses.
-        series = [_over_rotor(w, records.step, wind, point.rotor) for w in records.wind]
+        series = [_over_rotor(w, records.step, wind, point.wind_sampling) for w in records.wind]
         return [(s, _within(w, s)) for w, s in zip(records.wind, series, strict=True)], HUB
 
     source, loads = load
@@ -142,20 +146,26 @@ def _wind_of_field(
 
     The second result is σ of the hub wind that averages out over the rotor disk [m/s].
     """
-    assert isinstance(point.rotor, RotorSensitivity)
+    assert isinstance(point.wind_sampling, RotorSensitivity)
     field, start = _field_and_start(point, records, k, path)
     time = np.arange(len(records.waves[k])) * records.step
     # Shift the lateral coordinates of the field so that they are measured from the tower.
     field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])
     # The azimuth is the integral of the recorded rotor speed, or else of the model's mean speed.
-    speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
+    speed = (
+        records.rotor["RotSpeed"][k]
+        if "RotSpeed" in records.rotor
+        else point.wind_sampling.rotor_speed
+    )
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
 
     # Sample the field at its own time step: all of it, and further if the record outlasts it.
     # The record begins at the time `start` of the field.
     step = field.time[1]
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
-    wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
+    wind = wind_over_rotor(
+        field, point.wind_sampling, samples, np.interp(samples - start, time, azimuth)
+    )
     effective = np.interp(time + start, samples, wind)
 
     # The variance that averages out is that at the hub less that of the rotor-effective wind, both
@@ -251,7 +261,7 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
     # Each degree of freedom is recovered as a linear combination (row) of the recorded channels.
     rows = zip(dofs, motion_from_channels(point.outputs, dofs, records.names), strict=True)
     motions = {dof: records.channels[k] @ row for dof, row in rows if row.any()}
-    if not motions or point.system.rotor is None:
+    if not motions or point.system.rotor_response is None:
         return np.zeros(len(records.waves[k]))
 
     # The flap deflection follows from the motions, the rotor's signals (such as speed and blade
@@ -262,7 +272,7 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
         known = motions | signals | {"rotor_thrust": records.thrust[k]}
         motions[_FLAP] = _flapping(point, known, records.step)
 
-    nacelle = point.system.rotor.nacelle
+    nacelle = point.system.rotor_response.nacelle
     motion = np.stack(list(motions.values()))  # (dofs, samples)
     _, _, blade_displacement_per_dof = nacelle.output_matrix(list(motions))
     loss = rate(blade_displacement_per_dof @ motion, records.step)

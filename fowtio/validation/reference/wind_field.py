@@ -10,7 +10,7 @@ import scipy
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.analysis.wind import wind_grid
 from fowtio.formats.openfast.turbsim import hub_wind
@@ -57,7 +57,7 @@ def on_grid_of_records(points: OperatingPoints, reference: Reference) -> Operati
     return assemble_model(points.model, [case], settings)
 
 
-def wind_grid_findings(prediction: LoadCaseResult) -> tuple[ChannelFinding, ...]:
+def wind_grid_findings(prediction: CaseSolution) -> tuple[ChannelFinding, ...]:
     """Return a note on the wind grid of a comparison in which blade elements meet turbulence."""
     model, settings = prediction.model, prediction.settings
     if prediction.point.wind is None or not is_aeroelastic(model, prediction.case.operation):

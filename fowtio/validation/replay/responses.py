@@ -10,7 +10,7 @@ import numpy as np
 from scipy.fft import next_fast_len
 
 from fowtio.alerts import with_count
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
 from fowtio.parallel import in_threads
@@ -278,7 +278,7 @@ def replay_simulated(
     )
 
 
-def _realisation(result: LoadCaseResult, records: Records, k: int, **wind: Any) -> Realisation:
+def _realisation(result: CaseSolution, records: Records, k: int, **wind: Any) -> Realisation:
     """Return what the replay takes from record k; `wind` holds attributes of `Realisation`."""
     waves = records.waves[k]
     given = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
@@ -286,7 +286,7 @@ def _realisation(result: LoadCaseResult, records: Records, k: int, **wind: Any) 
 
 
 def _simulated(
-    result: LoadCaseResult, realisations: Sequence[Realisation]
+    result: CaseSolution, realisations: Sequence[Realisation]
 ) -> list[dict[str, np.ndarray]]:
     """Simulate all channels in the `_realisation` of each record."""
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.analysis.load_case_points import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.simulation import Realisation, repeat_period
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import slowest_period
@@ -29,7 +29,7 @@ _AMPLITUDE_WINDOW = 100.0  # s, but two to ten periods, which tolerates an error
 _LEAST_DAMPING = 0.5  # of that of the model without drag, which is all that a reference must have
 
 
-def ringing(prediction: LoadCaseResult, records: Records) -> list[np.ndarray]:
+def ringing(prediction: CaseSolution, records: Records) -> list[np.ndarray]:
     """Return what may be the free response (samples, channels) to the start of each record."""
     modes = prediction.point.modes
     poles = modes.frequency * (1j - _LEAST_DAMPING * modes.damping_ratio.clip(0))
@@ -64,7 +64,7 @@ def after_lead_in(point: OperatingPoint, records: Records) -> Records:
 
 
 def from_recorded_state(
-    result: LoadCaseResult, given: Realisation, records: Records, k: int
+    result: CaseSolution, given: Realisation, records: Records, k: int
 ) -> Realisation:
     """Add to the waves and wind of record k its lead-in, which ends before the compared samples.
 

@@ -11,7 +11,7 @@ import scipy
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio_model.dynamics.excitation import input_spectra
 from fowtio_model.environment.wind import wind_spectrum
 from fowtio_model.interpolation import interpolate
@@ -41,7 +41,7 @@ class TransferModel:
 
     Attributes
     ----------
-    prediction : LoadCaseResult
+    prediction : CaseSolution
         The load case as `fowtio run` solves it.
     response : Response
         Solution on its own frequencies.
@@ -70,7 +70,7 @@ class TransferModel:
         Spectra of the load case per Hz: waves, rotor-effective wind, and the wind at the hub.
     """
 
-    prediction: LoadCaseResult
+    prediction: CaseSolution
     response: Response
     names: tuple[str, ...]
     segment: float
@@ -212,7 +212,7 @@ def slowest_period(modes: Modes, names: Sequence[str]) -> float:
 
 
 def transfer_model(
-    prediction: LoadCaseResult, names: Sequence[str], segment: float, step: float
+    prediction: CaseSolution, names: Sequence[str], segment: float, step: float
 ) -> TransferModel:
     """Return the transfer functions and spectra of a load case on a uniform grid, for its replay.
 
@@ -229,7 +229,7 @@ def transfer_model(
     point = prediction.point
     nyquist = 0.5 / step
     result = prediction
-    if prediction.rotor is None:
+    if prediction.rotor_simulation is None:
         result = solve_again(result, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
     response = result.response
     excitation = response.excitation
@@ -295,7 +295,7 @@ def _cross_wind_spectra(channels: ChannelResponse, response: Response) -> np.nda
     return np.einsum("cgn,gn->nc", gain, input_psd)
 
 
-def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
+def solve_again(result: CaseSolution, **changes: Any) -> CaseSolution:
     """Solve a load case at the same operating point with changed `Settings`."""
     settings, cases = replace(result.settings, **changes), (result.case,)
     operating_points = OperatingPoints(
@@ -304,7 +304,7 @@ def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
     return solve_cases(operating_points.linear)[0]
 
 
-def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndarray) -> np.ndarray:
+def uniform_spectra(result: CaseSolution, names: Sequence[str], hertz: np.ndarray) -> np.ndarray:
     """Return response spectra (k, c) per Hz at the multiples (k,) of a frequency."""
     spectra = result.spectra[:, [result.channels.index(name) for name in names]]
     return _in_bands(spectra, result.omega, hertz)

@@ -17,7 +17,6 @@ from functools import reduce
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import trace
 from fowtio_model.conventions import dof_unit
@@ -61,21 +60,21 @@ _ADVICE = (
 class InitialPosition:
     """At time zero, k combinations `rows` (k, dofs) of the motion rest at `values` (k,)."""
 
-    rows: NDArray
-    values: NDArray
+    rows: np.ndarray
+    values: np.ndarray
 
     @property
-    def target(self) -> NDArray:
+    def target(self) -> np.ndarray:
         """The required result of `measured`."""
         return np.concatenate([self.values, np.zeros_like(self.values)])
 
-    def measured(self, motion: NDArray, record: PeriodicRecord) -> NDArray:
+    def measured(self, motion: np.ndarray, record: PeriodicRecord) -> np.ndarray:
         """Return the positions and velocities (2 k,) of a motion (harmonics, dofs) at time zero."""
         position = motion.real.sum(axis=0) - motion[0].real / 2  # harmonic 0 is twice the mean
         velocity = record.rate(motion).real.sum(axis=0)
         return np.concatenate([self.rows @ position, self.rows @ velocity])
 
-    def effort(self, pull: NDArray, record: PeriodicRecord) -> NDArray:
+    def effort(self, pull: np.ndarray, record: PeriodicRecord) -> np.ndarray:
         """Return an empty vector, because the position is reached by any pull that it needs."""
         return np.zeros(0)
 
@@ -98,17 +97,17 @@ class LeadIn:
         Time step and end of the record [s].
     """
 
-    rows: NDArray
-    values: NDArray
+    rows: np.ndarray
+    values: np.ndarray
     step: float
     end: float
 
     @property
-    def target(self) -> NDArray:
+    def target(self) -> np.ndarray:
         """The result of `measured` that is approached by least squares."""
         return self._weighted(self.values)
 
-    def measured(self, motion: NDArray, record: PeriodicRecord) -> NDArray:
+    def measured(self, motion: np.ndarray, record: PeriodicRecord) -> np.ndarray:
         """Return what corresponds to `values` in a motion (harmonics, dofs), as a vector."""
         time = record.time()
         series = record.series(motion @ self.rows.T)
@@ -116,7 +115,7 @@ class LeadIn:
         mean = series[(time > instants[-1]) & (time <= self.end)].mean(axis=0)
         return self._weighted(interpolate(instants, time, series) - mean)
 
-    def effort(self, pull: NDArray, record: PeriodicRecord) -> NDArray:
+    def effort(self, pull: np.ndarray, record: PeriodicRecord) -> np.ndarray:
         """Return the motion that a pull (harmonics, dofs) causes before time zero, as a vector.
 
         The least squares keep it small as well. A well-damped motion soon forgets its initial
@@ -127,10 +126,10 @@ class LeadIn:
         return _EFFORT * np.sqrt(time[1] / self.step) * (before / self._size).ravel()
 
     @property
-    def _size(self) -> NDArray:
+    def _size(self) -> np.ndarray:
         return np.sqrt(np.mean(self.values**2, axis=0))
 
-    def _weighted(self, values: NDArray) -> NDArray:
+    def _weighted(self, values: np.ndarray) -> np.ndarray:
         # The first instants count least, because the rotor of the record starts in its own state.
         # They must still count. Otherwise, the fit imitates a late gust that the model lacks
         # by a free decay, which in a damped motion begins at many times the recorded amplitude.
@@ -152,15 +151,15 @@ class PeriodicResponse:
     channels : dict of str to (harmonics,) complex array
     """
 
-    motion: NDArray
-    channels: dict[str, NDArray]
+    motion: np.ndarray
+    channels: dict[str, np.ndarray]
 
 
 @np.errstate(over="ignore", invalid="ignore")  # a divergence is reported as an error
 def solve_periodic(
     forces: Sequence[Force],
     dofs: Dofs,
-    position: NDArray,
+    position: np.ndarray,
     record: PeriodicRecord,
     results: Mapping[str, Any],
     start: InitialState | None = None,
@@ -209,16 +208,16 @@ def solve_periodic(
         nonlinear[trial] = dofs
         terms += trial.linear_part
     receptance, excitation = _linear_system(batch.take(terms, 0), record)
-    residuals: dict[NonlinearForce, NDArray] = {}
+    residuals: dict[NonlinearForce, np.ndarray] = {}
 
     weak = [part for part in nonlinear if part.weak and not (is_decay and part.damps)]
     repeated = [part for part in weak if part.repeated]
     strong = [part for part in nonlinear if part not in weak]
-    evaluated_at: dict[NonlinearForce, NDArray] = {}  # the motion of each residual
+    evaluated_at: dict[NonlinearForce, np.ndarray] = {}  # the motion of each residual
 
     def residual_loads(
-        x: NDArray, parts: Sequence[NonlinearForce], kept: Sequence[NonlinearForce] = ()
-    ) -> NDArray:
+        x: np.ndarray, parts: Sequence[NonlinearForce], kept: Sequence[NonlinearForce] = ()
+    ) -> np.ndarray:
         """Sum some residuals, of which all but those `kept` are evaluated at the motion x."""
         total = np.zeros_like(x)
         for part in parts:
@@ -229,14 +228,14 @@ def solve_periodic(
             total += reindex(residuals[part][:, : len(force_dofs)], force_dofs, dofs)
         return total
 
-    def is_current(part: NonlinearForce, x: NDArray) -> bool:
+    def is_current(part: NonlinearForce, x: np.ndarray) -> bool:
         """Return whether the last value of a weak residual will do for the motion x too."""
         if part.repeated or part not in evaluated_at:
             return False
         changes, _ = _relative_errors(x, evaluated_at[part], dofs, negligible=1.0)
         return reindex(changes, dofs, nonlinear[part]).max() < rough
 
-    def response(force: NDArray) -> NDArray:
+    def response(force: np.ndarray) -> np.ndarray:
         single, bands = force.astype(np.complex64), pieces(len(force), _PIECE)
         return np.concatenate([np.matvec(receptance[b], single[b]) for b in bands], dtype=complex)
 
@@ -245,10 +244,10 @@ def solve_periodic(
     motion = held
     rough, fine = TOLERANCES[0], looseness * TOLERANCES[1]
 
-    def update(x: NDArray) -> NDArray:
+    def update(x: np.ndarray) -> np.ndarray:
         return with_start(held + response(residual_loads(x, strong)))
 
-    def next_pass(x: NDArray, tolerance: float | None = None) -> NDArray:
+    def next_pass(x: np.ndarray, tolerance: float | None = None) -> np.ndarray:
         """Return the motion in which the weak residuals are those of the motion x."""
         nonlocal motion, held
         held_before = held
@@ -288,9 +287,9 @@ def solve_periodic(
 
 
 def _channel_residuals(
-    residuals: Mapping[NonlinearForce, NDArray],
+    residuals: Mapping[NonlinearForce, np.ndarray],
     force_dofs: Mapping[NonlinearForce, Dofs],
-    motion: NDArray,
+    motion: np.ndarray,
     dofs: Dofs,
 ) -> dict[str, Any]:
     """Return the amplitudes (frequencies,) that all nonlinear forces add to each output channel.
@@ -306,7 +305,7 @@ def _channel_residuals(
     return channels
 
 
-def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
+def _residual(force: NonlinearForce, motion: np.ndarray) -> np.ndarray:
     """Return the residual of a force, and blame the iteration if the force has no value there.
 
     The force's own message would blame its input, such as the length of a mooring line.
@@ -322,7 +321,7 @@ def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
 def _split_forces(
     forces: Sequence[Force],
     dofs: Dofs,
-    position: NDArray,
+    position: np.ndarray,
     record: PeriodicRecord,
     results: Mapping[str, Any],
 ) -> tuple[LinearTerms, dict[NonlinearForce, Dofs]]:
@@ -345,7 +344,7 @@ def _split_forces(
     return terms, nonlinear
 
 
-def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[LargeArray, NDArray]:
+def _linear_system(terms: LinearTerms, record: PeriodicRecord) -> tuple[LargeArray, np.ndarray]:
     """Return the receptance Z⁻¹ (harmonics, dofs, dofs) and the loads F (harmonics, dofs)."""
     assert terms.dynamic_stiffness is not None  # every floater radiates waves
     assert terms.excitation is not None
@@ -377,7 +376,7 @@ class _TrialDamping(NonlinearForce):
     """
 
     def __init__(
-        self, terms: LinearTerms, damped: NDArray, record: PeriodicRecord, *, is_cancelled: bool
+        self, terms: LinearTerms, damped: np.ndarray, record: PeriodicRecord, *, is_cancelled: bool
     ) -> None:
         """Choose a diagonal damping for the DOFs of the mask `damped`."""
         assert terms.mass is not None
@@ -391,14 +390,14 @@ class _TrialDamping(NonlinearForce):
         self.linear_part = LinearTerms(damping=self.damping[None])
         self.record = record
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the opposite (harmonics, dofs) of the damping force, once it `is_cancelled`."""
         return self.record.rate(motion) @ (self.is_cancelled * self.damping)
 
 
 def _pull_to_start(
     start: InitialState, receptance: LargeArray, record: PeriodicRecord
-) -> Callable[[NDArray], NDArray]:
+) -> Callable[[np.ndarray], np.ndarray]:
     """Return a function that corrects a motion (harmonics, dofs) to begin in the state `start`.
 
     `start` concerns the combinations `start.rows` (combinations, dofs) of the DOFs.
@@ -426,24 +425,24 @@ def _pull_to_start(
 
 class _Steps(ABC):
     @abstractmethod
-    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+    def step(self, motion: np.ndarray, correction: np.ndarray, size: np.ndarray) -> np.ndarray:
         """Return the next motion (harmonics, dofs), given the correction of the present one."""
 
-    def remaining_share(self, errors: NDArray) -> float:
+    def remaining_share(self, errors: np.ndarray) -> float:
         """Return the error that remains after relative corrections (dofs,), as a part of them."""
         return 1.0
 
 
 def _fixed_point(
-    update: Callable[[NDArray], NDArray],
-    motion: NDArray,
+    update: Callable[[np.ndarray], np.ndarray],
+    motion: np.ndarray,
     dofs: Dofs,
     tolerance: float,
     method: _Steps,
     limit: int,
     report: Callable[[str], object],
     name: str = "harmonic balance",
-) -> NDArray:
+) -> np.ndarray:
     """Return the motion x (harmonics, dofs) with update(x) = x, starting from `motion`.
 
     Raises
@@ -476,8 +475,8 @@ def _fixed_point(
 
 
 def _relative_errors(
-    proposed: NDArray, motion: NDArray, dofs: Dofs, negligible: float = _NEGLIGIBLE
-) -> tuple[NDArray, NDArray]:
+    proposed: np.ndarray, motion: np.ndarray, dofs: Dofs, negligible: float = _NEGLIGIBLE
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the differences (dofs,) of two motions over the sizes of the first, and the sizes.
 
     No size is below the share `negligible` of the largest motion of the same unit.
@@ -489,7 +488,7 @@ def _relative_errors(
     return _norms(proposed - motion) / size, size
 
 
-def _norms(motion: NDArray) -> NDArray:
+def _norms(motion: np.ndarray) -> np.ndarray:
     """Return the norms (dofs,) of amplitudes (harmonics, dofs), without a temporary array."""
     squares = (np.einsum("hd,hd->d", part, part) for part in (motion.real, motion.imag))
     return np.sqrt(sum(squares))
@@ -514,7 +513,7 @@ class _AndersonSteps(_Steps):
         self.motion_changes = allocate((_DEPTH, *shape), np.complex64)
         self.products = np.empty((_DEPTH, _DEPTH))
 
-    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+    def step(self, motion: np.ndarray, correction: np.ndarray, size: np.ndarray) -> np.ndarray:
         """Return the next motion (harmonics, dofs), given the correction of the present one.
 
         The corrections of different DOFs are compared relative to their `size` (dofs,).
@@ -529,7 +528,7 @@ class _AndersonSteps(_Steps):
         self.count += 1
         return following
 
-    def _best_combination(self, weighted: NDArray, plain: NDArray) -> NDArray:
+    def _best_combination(self, weighted: np.ndarray, plain: np.ndarray) -> np.ndarray:
         """Store the changes since the last step, and return the motion to subtract from `plain`.
 
         It combines the stored changes of the motion with the shares for which the stored changes
@@ -570,14 +569,14 @@ class _AndersonUntilStagnant(_AndersonSteps):
         self.errors: list[float] = []  # the largest relative correction of each step
         self.is_stagnant = False
 
-    def remaining_share(self, errors: NDArray) -> float:
+    def remaining_share(self, errors: np.ndarray) -> float:
         """Return q / (1 - q) if the corrections fall by the factor q in each pass (Banach)."""
         if self.is_stagnant or not self.errors:
             return 1.0
         ratio = np.clip(errors.max() / self.errors[-1], _FASTEST_CONTRACTION, 0.5)
         return ratio / (1 - ratio)
 
-    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+    def step(self, motion: np.ndarray, correction: np.ndarray, size: np.ndarray) -> np.ndarray:
         """Return the next motion (harmonics, dofs); see `_AndersonSteps.step`."""
         self.errors.append(np.max(np.linalg.norm(correction, axis=0) / size))
         if len(self.errors) > _PATIENCE and self.errors[-1] > self.errors[-1 - _PATIENCE] / 2:
@@ -602,7 +601,7 @@ class _MarchingSteps(_Steps):
         self.receptance, self.record = receptance, record
         self.count = 0  # steps so far
 
-    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+    def step(self, motion: np.ndarray, correction: np.ndarray, size: np.ndarray) -> np.ndarray:
         """Return the next motion (harmonics, dofs); see `_AndersonSteps.step`."""
         unsettled = np.linalg.norm(correction, axis=0) > PASS_TOLERANCE * size
         # The first step need not be exact, because the other forces will still change the motion.
@@ -619,6 +618,6 @@ class _MarchingSteps(_Steps):
             tolerance,
         )
 
-    def _change_at(self, instants: NDArray, *state: NDArray) -> NDArray:
+    def _change_at(self, instants: np.ndarray, *state: np.ndarray) -> np.ndarray:
         local = (reindex(values, self.dofs, self.force_dofs) for values in state)
         return reindex(self.force.change_at(instants, *local), self.force_dofs, self.dofs)

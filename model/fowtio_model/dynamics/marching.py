@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.periodic_record import PeriodicRecord
@@ -25,7 +24,7 @@ SPACING = 300.0  # s at full scale between windows; within it, a vibration forge
 _MOST_VISITS = 16  # of one instant by one window
 _DIVERGED = 300.0  # times the largest standard deviation of a velocity; beyond any limit cycle
 
-ChangeOfForce = Callable[[NDArray, NDArray, NDArray], NDArray]
+ChangeOfForce = Callable[[np.ndarray, np.ndarray, np.ndarray], np.ndarray]
 """See `NonlinearForce.change_at`."""
 
 
@@ -34,11 +33,11 @@ def march(
     count: int,
     receptance: LargeArray,
     record: PeriodicRecord,
-    evaluated: NDArray,
-    motion: NDArray,
-    watched: NDArray,
+    evaluated: np.ndarray,
+    motion: np.ndarray,
+    watched: np.ndarray,
     tolerance: float,
-) -> NDArray:
+) -> np.ndarray:
     """Return the motion (harmonics, dofs) that agrees with the residual of one force.
 
     Parameters
@@ -62,7 +61,7 @@ def march(
         The vibration grows without bound.
     """
 
-    def series(amplitudes: NDArray) -> NDArray:
+    def series(amplitudes: np.ndarray) -> np.ndarray:
         return fourier.series(amplitudes[: count // 2].astype(np.complex64, copy=False), count)
 
     per_second = count / record.period * record.time_scale

@@ -10,7 +10,6 @@ from itertools import pairwise
 
 import numpy as np
 import scipy.fft
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.excitation import Excitation, calm
@@ -42,13 +41,13 @@ class PeriodicRecord:
     """
 
     period: float
-    heading: NDArray
-    waves: NDArray
+    heading: np.ndarray
+    waves: np.ndarray
     time_scale: float = 1.0
     allocate: Allocate = np.empty
 
     @cached_property
-    def omega(self) -> NDArray:
+    def omega(self) -> np.ndarray:
         """The harmonics, beginning with zero [rad/s]."""
         return 2 * np.pi / self.period * np.arange(len(self.waves))
 
@@ -60,25 +59,25 @@ class PeriodicRecord:
         orders = np.unique(np.geomspace(1, highest, count).round())
         return calm(self.omega[1] * orders, list(self.heading))
 
-    def time(self, step: float = FORCE_STEP) -> NDArray:
+    def time(self, step: float = FORCE_STEP) -> np.ndarray:
         """Return the instants (t,) of one period at a full-scale step [s], or the fewest needed."""
         half = min(round(self.period / self.time_scale / step / 2), len(self.waves))
         count = 2 * scipy.fft.next_fast_len(half, real=True)
         return np.linspace(0.0, self.period, count, endpoint=False)
 
-    def series(self, amplitudes: NDArray, step: float = FORCE_STEP) -> NDArray:
+    def series(self, amplitudes: np.ndarray, step: float = FORCE_STEP) -> np.ndarray:
         """Return signals (t, ...) at the instants of `time`, without the unresolved harmonics."""
         count = len(self.time(step))
         return fourier.series(amplitudes[: count // 2], count)
 
-    def amplitudes(self, series: NDArray) -> NDArray:
+    def amplitudes(self, series: np.ndarray) -> np.ndarray:
         """Return the amplitudes (harmonics, ...) of signals (times, ...) over one period."""
         resolved = fourier.amplitudes(series)[: min(len(self.waves), len(series) // 2)]
         out = np.zeros((len(self.waves), *series.shape[1:]), dtype=complex)
         out[: len(resolved)] = resolved
         return out
 
-    def rate(self, amplitudes: NDArray) -> NDArray:
+    def rate(self, amplitudes: np.ndarray) -> np.ndarray:
         """Return the amplitudes (harmonics, ...) of the time derivative."""
         return (1j * self.omega * amplitudes.T).T
 
@@ -86,11 +85,11 @@ class PeriodicRecord:
         """Return the harmonics above zero in bands, which limit the memory of their matrices."""
         return pieces(len(self.waves), _BAND, first=1)
 
-    def at_harmonics(self, values: NDArray, band: slice = slice(None)) -> NDArray:
+    def at_harmonics(self, values: np.ndarray, band: slice = slice(None)) -> np.ndarray:
         """Interpolate values (n, ...) from the `grid` to all harmonics (f, ...), or to a band."""
         return interpolate(self.omega[band], self.grid.omega, values)
 
-    def applied(self, matrices: NDArray, amplitudes: NDArray) -> NDArray:
+    def applied(self, matrices: np.ndarray, amplitudes: np.ndarray) -> np.ndarray:
         """Return the products (harmonics, i) of matrices (n, i, j) and amplitudes (harmonics, j).
 
         The matrices are given on the `grid`. The products are interpolated instead of them, which
@@ -105,7 +104,7 @@ class PeriodicRecord:
         out[-1] = matrices[-1] @ amplitudes[-1]
         return out
 
-    def in_waves(self, transfer: NDArray) -> NDArray:
+    def in_waves(self, transfer: np.ndarray) -> np.ndarray:
         """Return the Fourier amplitudes (harmonics, outputs) of linear responses to the waves.
 
         `transfer` (frequencies, outputs, headings) is given on the `grid`, per metre of amplitude.

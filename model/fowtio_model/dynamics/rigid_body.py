@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 
@@ -29,8 +28,8 @@ class RigidBody:
     """
 
     mass: float
-    centre: NDArray
-    inertia: NDArray
+    centre: np.ndarray
+    inertia: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, centre=(3,), inertia=(3, 3))

@@ -8,12 +8,12 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 _CIRCLE = np.exp(-2j * np.pi * np.arange(4096) / 4096)
 
 
-def wavenumber(omega: ArrayLike, depth: float, gravity: float) -> NDArray:
+def wavenumber(omega: ArrayLike, depth: float, gravity: float) -> np.ndarray:
     """Return the wavenumber of linear waves: omega² = g k tanh(k depth).
 
     Newton's method from Eckart's approximation, which is within 5 %, reaches machine precision.
@@ -75,7 +75,9 @@ def group_velocity(omega: float, depth: float, gravity: float) -> float:
     return omega / (2 * k) * (1 + finite_depth)
 
 
-def intrinsic_frequency(omega: NDArray, speed: float, depth: float, gravity: float) -> NDArray:
+def intrinsic_frequency(
+    omega: np.ndarray, speed: float, depth: float, gravity: float
+) -> np.ndarray:
     """Return σ = ω - k U [rad/s] for a uniform current U [m/s] along the waves.
 
     It is NaN where an opposing current exceeds the group velocity and blocks the waves.
@@ -90,8 +92,8 @@ def intrinsic_frequency(omega: NDArray, speed: float, depth: float, gravity: flo
 
 
 def doppler_shifted(
-    omega: NDArray, heading: float, current: tuple[float, ...], depth: float, gravity: float
-) -> NDArray:
+    omega: np.ndarray, heading: float, current: tuple[float, ...], depth: float, gravity: float
+) -> np.ndarray:
     """Return the intrinsic frequencies σ = ω - k U [rad/s] of waves in a current (x, y) [m/s].
 
     U is the current along the `heading` [rad]. σ is the frequency seen from the moving water, and
@@ -120,9 +122,9 @@ class WaveKinematics(NamedTuple):
         Dynamic pressure over density times gravity [-].
     """
 
-    velocity: NDArray
-    acceleration: NDArray
-    pressure_head: NDArray
+    velocity: np.ndarray
+    acceleration: np.ndarray
+    pressure_head: np.ndarray
 
 
 def wave_kinematics(
@@ -166,8 +168,8 @@ def wave_kinematics(
 
 
 def _in_wave_plane(
-    omega: NDArray, wavenumber: ArrayLike, depth: float, position: ArrayLike, heading: NDArray
-) -> tuple[NDArray, NDArray, NDArray]:
+    omega: np.ndarray, wavenumber: ArrayLike, depth: float, position: ArrayLike, heading: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the velocity along the heading, the upward one and the pressure head of unit waves.
 
     All three are complex amplitudes (..., frequencies) at the positions (..., 3) [m].
@@ -181,7 +183,7 @@ def _in_wave_plane(
     return phase * (omega * horizontal), phase * (1j * omega * vertical), phase * head
 
 
-def phase_factor(angle: NDArray) -> NDArray:
+def phase_factor(angle: np.ndarray) -> np.ndarray:
     """Return e^{-i angle} (...) of angles (...) [rad].
 
     The nearest entry of a table of the unit circle is corrected by a Taylor series. This is five
@@ -201,8 +203,8 @@ def phase_factor(angle: NDArray) -> NDArray:
 
 
 def depth_profiles(
-    omega: NDArray, wavenumber: NDArray, depth: float, height: NDArray
-) -> tuple[NDArray, NDArray]:
+    omega: np.ndarray, wavenumber: np.ndarray, depth: float, height: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the amplitudes of the horizontal and the vertical water velocity at some heights.
 
     Per metre of wave amplitude. The velocity upwards is a quarter period ahead.
@@ -228,7 +230,7 @@ def depth_profiles(
     return omega * along, omega * upwards
 
 
-def _in_water(z: NDArray, depth: float) -> NDArray:
+def _in_water(z: np.ndarray, depth: float) -> np.ndarray:
     """Return heights within the water; raise ValueError for a point below the seabed."""
     if (z < -depth * (1 + 1e-9)).any():
         raise ValueError(
@@ -238,7 +240,9 @@ def _in_water(z: NDArray, depth: float) -> NDArray:
     return np.clip(z, -depth, 0.0)
 
 
-def _depth_profiles(k: NDArray, z: NDArray, depth: float) -> tuple[NDArray, NDArray, NDArray]:
+def _depth_profiles(
+    k: np.ndarray, z: np.ndarray, depth: float
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return cosh k(z+h)/sinh kh, sinh k(z+h)/sinh kh and cosh k(z+h)/cosh kh in the depth h.
 
     They are the profiles of horizontal velocity, vertical velocity and pressure in Airy waves. At

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import unit_vector
 from fowtio_model.environment.airy import intrinsic_frequency, wavenumber
@@ -72,7 +72,7 @@ class Current:
         )
 
 
-def current_velocity(current: Current, z: ArrayLike) -> NDArray:
+def current_velocity(current: Current, z: ArrayLike) -> np.ndarray:
     """Return the velocity of a current.
 
     Source: SeaState manual, section on currents.
@@ -91,7 +91,7 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
     """
     z = np.asarray(z, dtype=float)
 
-    def ramp(depth: float) -> NDArray:
+    def ramp(depth: float) -> np.ndarray:
         """Return a profile that falls linearly from 1 at still water to 0 at a depth [m]."""
         return np.clip((z + depth) / depth, 0.0, 1.0)
 
@@ -136,7 +136,7 @@ class WavesOnCurrent:
     gravity: float
     scaled: bool
 
-    def factor(self, omega: NDArray) -> NDArray:
+    def factor(self, omega: np.ndarray) -> np.ndarray:
         """Return the factor on the wave spectrum at frequencies ω [rad/s]; zero for blocked waves.
 
         Other waves have 1 or, if `scaled`, c_g(ω) / (c_g(σ) + U) · σ / ω, with the group velocity

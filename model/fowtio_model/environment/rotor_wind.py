@@ -18,7 +18,7 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze
 from fowtio_model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
@@ -56,13 +56,13 @@ class RotorSensitivity:
         Relative mean thrust per length [-]. The default is `weight`.
     """
 
-    radius: NDArray
-    weight: NDArray
-    step: NDArray
+    radius: np.ndarray
+    weight: np.ndarray
+    step: np.ndarray
     blades: int
     rotor_speed: float
     speed_std: float = 0.0
-    load: NDArray = None  # type: ignore[assignment]  # set below
+    load: np.ndarray = None  # type: ignore[assignment]  # set below
 
     def __post_init__(self) -> None:
         if self.load is None:
@@ -76,7 +76,7 @@ class RotorSensitivity:
         return _ModeTable(self, power=0, orders=orders), _ModeTable(self, power=1, orders=orders)
 
     @property
-    def harmonics(self) -> NDArray:
+    def harmonics(self) -> np.ndarray:
         """Multiples of the rotor speed at which the blade loads have peaks [rad/s]."""
         return self.rotor_speed * np.arange(1, self.blades * _HARMONICS + 1)
 
@@ -103,19 +103,19 @@ class ParkedSensitivity:
         each point.
     """
 
-    position: NDArray
-    weight: NDArray
+    position: np.ndarray
+    weight: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, position=("n", 2), weight=("c", len(self.position)))
 
     @property
-    def radius(self) -> NDArray:
+    def radius(self) -> np.ndarray:
         """Half the extent (1,) of the structure [m]."""
         return np.ptp(self.position, axis=0).max(keepdims=True) / 2
 
     @cached_property
-    def _admittance(self) -> NDArray:
+    def _admittance(self) -> np.ndarray:
         """Aerodynamic admittance (components, rates) at the coherence rates `_REST_RATES`.
 
         It is the variance wᵀ C w of the load, with the weights w and the coherence matrix C, over
@@ -127,7 +127,7 @@ class ParkedSensitivity:
         coherent_variance = np.maximum(self.weight.sum(axis=1) ** 2, 1e-300)
         return np.minimum(variance / coherent_variance[:, None], 1.0)
 
-    def spectra(self, wind: WindState, omega: ArrayLike) -> NDArray:
+    def spectra(self, wind: WindState, omega: ArrayLike) -> np.ndarray:
         """Return the spectra (components, frequencies) of a uniform wind that gives the same load.
 
         They are the spectra at a point [(m/s)²/(rad/s)] times the aerodynamic admittance.
@@ -174,7 +174,7 @@ def rotor_sensitivity(
     )
 
 
-def loaded_radii(tip: float) -> tuple[NDArray, NDArray]:
+def loaded_radii(tip: float) -> tuple[np.ndarray, np.ndarray]:
     """Return radii of a blade with aerodynamic load and their quadrature weights [m]."""
     nodes, weights = np.polynomial.legendre.leggauss(_RADII)
     low = _ROOT * tip
@@ -183,7 +183,7 @@ def loaded_radii(tip: float) -> tuple[NDArray, NDArray]:
 
 def rotor_spectra(
     wind: WindState, rotor: RotorSensitivity | ParkedSensitivity, omega: ArrayLike
-) -> tuple[NDArray, NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the spectra of the wind inputs: longitudinal wind, lateral wind and gradients.
 
     The collective wind gives the same thrust as the turbulent field, the gradients give the same
@@ -234,8 +234,8 @@ def rotor_spectra(
 
 
 def _sampled_load_spectra(
-    wind: WindState, rotor: RotorSensitivity, omega: NDArray
-) -> tuple[NDArray, NDArray]:
+    wind: WindState, rotor: RotorSensitivity, omega: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the spectra (frequencies,) of a rotor's thrust and moment at `omega` [rad/s].
 
     The harmonic of order 0 is centred on zero frequency. If the rotor turns, rotational sampling
@@ -254,8 +254,8 @@ def _sampled_load_spectra(
 
 
 def _harmonic_spectra(
-    wind: WindState, rotor: RotorSensitivity, order: int, offset: NDArray
-) -> NDArray:
+    wind: WindState, rotor: RotorSensitivity, order: int, offset: np.ndarray
+) -> np.ndarray:
     """Return the spectra (2, offsets) of thrust and hub moment around a rotor harmonic.
 
     `offset` is the distance from that harmonic [rad/s]. The thrust takes the wind's azimuthal mode
@@ -271,7 +271,7 @@ def _harmonic_spectra(
 
 def _spread_harmonic(
     wind: WindState, rotor: RotorSensitivity, order: int
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the spectral peak of the rotor loads around `order` times the rotor speed.
 
     A Gaussian rotor speed with the standard deviation `rotor.speed_std` widens the peak.
@@ -294,7 +294,7 @@ def _spread_harmonic(
     return offset, spectra
 
 
-def band_means(spectra: Callable[[NDArray], ArrayLike], omega: ArrayLike) -> NDArray:
+def band_means(spectra: Callable[[np.ndarray], ArrayLike], omega: ArrayLike) -> np.ndarray:
     """Return the means of spectra over the bands around frequencies.
 
     Rotational sampling causes narrow peaks at multiples of the blade-passing frequency, which
@@ -329,14 +329,14 @@ class _ModeTable:
         modes = _coherence_modes(tuple(rotor.radius.tolist()), orders)
         self.values = modes @ np.outer(weight, weight).ravel()
 
-    def __call__(self, order: int, rate: NDArray) -> NDArray:
+    def __call__(self, order: int, rate: np.ndarray) -> np.ndarray:
         """Return the weighted coherence of mode ±order at coherence rates (frequencies,) [1/m]."""
         rate = np.clip(rate, _RATES[0], _RATES[-1])
         return np.interp(np.log(rate), np.log(_RATES), self.values[:, abs(order)])
 
 
 @shared_results(8)  # all weights of one rotor use them
-def _coherence_modes(radius: tuple[float, ...], orders: int) -> NDArray:
+def _coherence_modes(radius: tuple[float, ...], orders: int) -> np.ndarray:
     """Return the Fourier modes (rates, orders + 1, radii × radii) of the coherence in azimuth.
 
     Mode k is 1/π ∫ exp(-κ d) cos kθ dθ over half a turn, for each κ of `_RATES`. d is the distance

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import STANDARD_GRAVITY, freeze, wrapped
 from fowtio_model.environment.current import WavesOnCurrent
@@ -101,9 +101,9 @@ class SeaState:
     spreading_range: float = 2 * np.pi
     level: float | None = None
     band: tuple[float, float] | None = None
-    systems: NDArray | None = None
-    omega: NDArray | None = None
-    spectrum: NDArray | None = None
+    systems: np.ndarray | None = None
+    omega: np.ndarray | None = None
+    spectrum: np.ndarray | None = None
     low_cutoff: float = 0.0
     high_cutoff: float = np.inf
     on_current: WavesOnCurrent | None = None
@@ -144,7 +144,7 @@ class SeaState:
         return float(2 * np.pi / np.average(omega, weights=weight)) if weight.any() else None
 
     @property
-    def _frequencies(self) -> NDArray:
+    def _frequencies(self) -> np.ndarray:
         """Frequencies [rad/s] that resolve the spectrum."""
         if self.band is not None:
             return 2 * np.pi * np.linspace(*self.band, 1000)
@@ -246,7 +246,7 @@ def _check_ranges(sea: SeaState) -> None:
         )
 
 
-def _check_table(omega: NDArray, spectrum: NDArray) -> None:
+def _check_table(omega: np.ndarray, spectrum: np.ndarray) -> None:
     """Raise ValueError unless the frequencies ascend and the spectrum is finite and ≥ 0."""
     if omega.size < 2 or not (np.diff(omega) > 0).all() or omega[0] < 0:
         raise ValueError(
@@ -298,7 +298,7 @@ def peak_period_of(
     period: ArrayLike,
     gamma: ArrayLike = 0.0,
     kind: str = "zero_crossing_period",
-) -> NDArray:
+) -> np.ndarray:
     """Convert a characteristic period [s] of JONSWAP seas to their peak period Tp (...) [s].
 
     `kind` says which period is given: "zero_crossing_period", "mean_period" or "energy_period". A
@@ -385,7 +385,7 @@ def shortest_period(significant_height: float, gravity: float = STANDARD_GRAVITY
     )
 
 
-def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
+def wave_spectrum(sea: SeaState, omega: ArrayLike) -> np.ndarray:
     """Return the spectrum of the wave elevation, all headings together.
 
     Source: IEC 61400-3, annex B (JONSWAP); Torsethaugen and Haver (2004); Ochi and Hubble (1976).
@@ -414,7 +414,7 @@ def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
     return np.where(within_cutoffs, values, 0.0)
 
 
-def jonswap_spectra(height: NDArray, period: NDArray, omega: NDArray) -> NDArray:
+def jonswap_spectra(height: np.ndarray, period: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return the JONSWAP spectra (..., frequencies) [m²/(rad/s)] of many Hs [m] and Tp [s] (...).
 
     The peak factor and the normalisation are the defaults of the standard.
@@ -431,7 +431,7 @@ def jonswap_spectra(height: NDArray, period: NDArray, omega: NDArray) -> NDArray
     return variance / peak * normalisation * _unit_shape(x, n=5, m=4) * _enhancement(x, gamma)
 
 
-def harmonic_variances(sea: SeaState, period: float, count: int) -> NDArray:
+def harmonic_variances(sea: SeaState, period: float, count: int) -> np.ndarray:
     """Return the variances (count,) [m²] of the harmonics 0, 1, ... of waves with a period [s].
 
     Each harmonic has the variance of the spectrum around it. A regular wave has a single harmonic.
@@ -460,7 +460,7 @@ def spectrum_edges(sea: SeaState) -> tuple[float, ...]:
     return tuple(float(edge) for edge in (low, high) if 0 < edge < np.inf)
 
 
-def _white_noise(sea: SeaState, omega: NDArray) -> NDArray:
+def _white_noise(sea: SeaState, omega: np.ndarray) -> np.ndarray:
     """Return a spectrum [m²/(rad/s)] that is constant within the sea's band and zero outside."""
     low, high = 2 * np.pi * np.asarray(sea.band)
     if sea.level is not None:
@@ -484,7 +484,7 @@ class _WaveSystem(NamedTuple):
     normalisation: float = 1.0  # restores the variance that the enhancement changes
 
 
-def _system_spectrum(omega: NDArray, system: _WaveSystem) -> NDArray:
+def _system_spectrum(omega: np.ndarray, system: _WaveSystem) -> np.ndarray:
     """Return the spectrum [m²/(rad/s)] of a wave system: Hs²/16 times its enhanced unit shape."""
     if system.height == 0:
         return np.zeros(omega.shape)
@@ -496,7 +496,7 @@ def _system_spectrum(omega: NDArray, system: _WaveSystem) -> NDArray:
     return np.where(omega > 0.05 * peak, values, 0.0)
 
 
-def _unit_shape(x: NDArray, n: float, m: float) -> NDArray:
+def _unit_shape(x: np.ndarray, n: float, m: float) -> np.ndarray:
     """Return the shape x⁻ⁿ exp(-(n/m) x⁻ᵐ), which peaks at x = 1, scaled to unit area."""
     c = (n - 1) / m
     log_scale = np.log(m) + c * np.log(n / m) - lgamma(c)
@@ -504,7 +504,7 @@ def _unit_shape(x: NDArray, n: float, m: float) -> NDArray:
     return np.exp(log_scale - n * (log_x + np.exp(-m * log_x) / m))
 
 
-def _enhancement(x: NDArray, gamma: NDArray | float) -> NDArray:
+def _enhancement(x: np.ndarray, gamma: np.ndarray | float) -> np.ndarray:
     """Return the JONSWAP peak enhancement, with width 0.07 up to the peak and 0.09 above."""
     width = np.where(x <= 1, 0.07, 0.09)
     return np.exp(np.log(gamma) * np.exp(-0.5 * ((x - 1) / width) ** 2))
@@ -556,7 +556,7 @@ def _ochi_hubble_systems(sea: SeaState) -> list[_WaveSystem]:
     return [_WaveSystem(height, period, n=4 * shape + 1) for height, period, shape in systems]
 
 
-def most_probable_systems(significant_height: float) -> NDArray:
+def most_probable_systems(significant_height: float) -> np.ndarray:
     """Return the most probable Ochi-Hubble parameters for a significant height.
 
     The published fraction 0.54 of the wind sea in the height is the rounded sqrt(1 - 0.84²).
@@ -629,7 +629,7 @@ _WITHOUT_PEAK = {
 }
 
 
-def moments(spectrum: ArrayLike, omega: ArrayLike, orders: ArrayLike) -> NDArray:
+def moments(spectrum: ArrayLike, omega: ArrayLike, orders: ArrayLike) -> np.ndarray:
     """Return spectral moments: integrals of omega^order times the spectrum.
 
     Parameters
@@ -655,7 +655,7 @@ def moments(spectrum: ArrayLike, omega: ArrayLike, orders: ArrayLike) -> NDArray
 # --- directions -----------------------------------------------------------------------------------
 
 
-def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
+def spreading_weights(sea: SeaState, headings: ArrayLike) -> np.ndarray:
     """Return the fraction of a sea's energy for each of a set of headings.
 
     A heading takes the arc up to halfway to its neighbours, over which cos^2s is integrated
@@ -697,7 +697,7 @@ def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
     return weights / weights.sum()
 
 
-def _weights_of_one_heading(offset: NDArray) -> NDArray:
+def _weights_of_one_heading(offset: np.ndarray) -> np.ndarray:
     """Divide a long-crested sea linearly between the two headings next to its direction.
 
     `offset` (headings,) is measured from that direction [rad]. All weights are zero unless the two
@@ -719,7 +719,7 @@ def _weights_of_one_heading(offset: NDArray) -> NDArray:
     return low_weights + high_weights
 
 
-def _weights_of_arcs(offset: NDArray, sea: SeaState) -> NDArray:
+def _weights_of_arcs(offset: np.ndarray, sea: SeaState) -> np.ndarray:
     """Return the integral of the spreading function over the arc of each heading.
 
     `offset` (headings,) is measured from the sea's mean direction [rad]. An arc reaches halfway to
@@ -742,7 +742,7 @@ def _weights_of_arcs(offset: NDArray, sea: SeaState) -> NDArray:
     return _cumulative_spreading(upper, sea) - _cumulative_spreading(lower, sea)
 
 
-def _cumulative_spreading(angle: NDArray, sea: SeaState) -> NDArray:
+def _cumulative_spreading(angle: np.ndarray, sea: SeaState) -> np.ndarray:
     """Return the integral of the spreading function from -π to angles from the sea's heading [rad].
 
     The function is cos^2s(x) with x = π angle / range, scaled so that each full turn adds 1.
@@ -757,7 +757,7 @@ def _cumulative_spreading(angle: NDArray, sea: SeaState) -> NDArray:
 
 def directional_spectrum(
     seas: SeaState | Sequence[SeaState], omega: ArrayLike, headings: ArrayLike
-) -> NDArray:
+) -> np.ndarray:
     """Return the spectrum of simultaneous, independent seas for each of a set of headings.
 
     Parameters
@@ -788,7 +788,9 @@ def directional_spectrum(
     return total
 
 
-def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> list[SeaState]:
+def seas_of_components(
+    omega: np.ndarray, amplitude: np.ndarray, heading: np.ndarray
+) -> list[SeaState]:
     """Convert sinusoidal wave components to simultaneous sea states with the same variance.
 
     Each component has a frequency `omega` [rad/s], an `amplitude` [m] and a `heading` [rad]. A few
@@ -821,7 +823,7 @@ def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> 
     ]
 
 
-def _direction_sectors(heading: NDArray, vectors: NDArray) -> NDArray:
+def _direction_sectors(heading: np.ndarray, vectors: np.ndarray) -> np.ndarray:
     """Return labels (components,) that are equal for the wave components of one sector.
 
     Each `heading` [rad] is its own sector, unless there are too many. They are then binned by their
@@ -834,7 +836,9 @@ def _direction_sectors(heading: NDArray, vectors: NDArray) -> NDArray:
     return np.round(from_mean / span * (_SECTORS - 2))
 
 
-def _tabulated_sea(omega: NDArray, variance: NDArray, step: float, heading: float) -> SeaState:
+def _tabulated_sea(
+    omega: np.ndarray, variance: np.ndarray, step: float, heading: float
+) -> SeaState:
     """Return a long-crested sea whose spectrum has the variances [m²] of wave components.
 
     Each variance is shared linearly between the two multiples of `step` next to the component's

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import rotation
 from fowtio_model.reuse import cached_property
@@ -53,11 +53,11 @@ class MeanWind:
     shear: float = 0.0
 
     @cached_property
-    def axes(self) -> NDArray:
+    def axes(self) -> np.ndarray:
         """Longitudinal, lateral and upward directions as columns (3, 3)."""
         return rotation([0.0, 0.0, self.heading]) @ rotation([0.0, -self.upflow, 0.0])
 
-    def velocity(self, position: NDArray) -> NDArray:
+    def velocity(self, position: np.ndarray) -> np.ndarray:
         """Return the wind (..., 3) [m/s] at positions (..., 3) [m]."""
         level = np.maximum(position[..., 2:] / self.height, 0.01)
         return self.speed * level**self.shear * self.axes[:, 0]
@@ -225,7 +225,7 @@ def gust_magnitude(
     return min(1.35 * (one_year_extreme - speed), over_rotor)
 
 
-def operating_gust(time: NDArray, magnitude: float) -> NDArray:
+def operating_gust(time: np.ndarray, magnitude: float) -> np.ndarray:
     """Return what the gust of `gust_magnitude` adds to the wind speed [m/s] at times [s].
 
     Source: IEC 61400-1, extreme operating gust.
@@ -250,7 +250,7 @@ def standard_deviation(wind: WindState) -> float:
     )
 
 
-def wind_spectrum(wind: WindState, omega: ArrayLike) -> NDArray:
+def wind_spectrum(wind: WindState, omega: ArrayLike) -> np.ndarray:
     """Return the spectrum of the longitudinal wind speed at hub height.
 
     Its integral is the variance, exactly for kaimal, less 0.2 % for von_karman (the standard rounds
@@ -276,7 +276,7 @@ def wind_spectrum(wind: WindState, omega: ArrayLike) -> NDArray:
     return _POINT_SPECTRA[wind.spectrum](wind, frequency) / (2 * np.pi)
 
 
-def side_spectra(wind: WindState, omega: ArrayLike) -> NDArray:
+def side_spectra(wind: WindState, omega: ArrayLike) -> np.ndarray:
     """Return the spectra (2, ...) of the lateral and the vertical wind speed at hub height.
 
     They are Kaimal spectra [(m/s)²/(rad/s)], whichever spectrum the longitudinal speed has.
@@ -298,7 +298,7 @@ def side_spectra(wind: WindState, omega: ArrayLike) -> NDArray:
     return np.stack([lateral, vertical]) / (2 * np.pi)
 
 
-def _kaimal(wind: WindState, frequency: NDArray, component: int = 0) -> NDArray:
+def _kaimal(wind: WindState, frequency: np.ndarray, component: int = 0) -> np.ndarray:
     """Return the Kaimal spectrum [(m/s)²/Hz] of the component u, v or w at frequencies [Hz]."""
     ratio, length = _COMPONENTS[component]
     time = length * _turbulence_scale(wind.hub_height) / wind.mean_speed
@@ -306,7 +306,7 @@ def _kaimal(wind: WindState, frequency: NDArray, component: int = 0) -> NDArray:
     return 4 * variance * time / (1 + 6 * frequency * time) ** (5 / 3)
 
 
-def _von_karman(wind: WindState, frequency: NDArray) -> NDArray:
+def _von_karman(wind: WindState, frequency: np.ndarray) -> np.ndarray:
     """Return the longitudinal von Kármán spectrum [(m/s)²/Hz] at frequencies [Hz]."""
     time = 3.5 * _turbulence_scale(wind.hub_height) / wind.mean_speed
     return 4 * standard_deviation(wind) ** 2 * time / (1 + 71 * (frequency * time) ** 2) ** (5 / 6)
@@ -341,7 +341,7 @@ def _api_variance(wind: WindState) -> float:
     return level / time * area
 
 
-def _api(wind: WindState, frequency: NDArray) -> NDArray:
+def _api(wind: WindState, frequency: np.ndarray) -> np.ndarray:
     """Return the API spectrum [(m/s)²/Hz] at frequencies [Hz], scaled to any given intensity."""
     level, time = _api_constants(wind)
     if wind.turbulence_intensity is not None:
@@ -349,7 +349,7 @@ def _api(wind: WindState, frequency: NDArray) -> NDArray:
     return level / (1 + (time * frequency) ** _API_EXPONENT) ** (5 / (3 * _API_EXPONENT))
 
 
-_POINT_SPECTRA: dict[str, Callable[[WindState, NDArray], NDArray]] = {
+_POINT_SPECTRA: dict[str, Callable[[WindState, np.ndarray], np.ndarray]] = {
     "kaimal": _kaimal,
     "von_karman": _von_karman,
     "api": _api,
@@ -357,7 +357,7 @@ _POINT_SPECTRA: dict[str, Callable[[WindState, NDArray], NDArray]] = {
 }
 
 
-def coherence_rate(wind: WindState, omega: ArrayLike) -> NDArray:
+def coherence_rate(wind: WindState, omega: ArrayLike) -> np.ndarray:
     """Return the rate kappa at which the coherence exp(-kappa r) decays with the distance r.
 
     Source: IEC 61400-1, edition 3, equation B.16.

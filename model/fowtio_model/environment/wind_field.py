@@ -14,7 +14,6 @@ from itertools import pairwise
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.conventions import freeze
@@ -55,7 +54,7 @@ class FrozenTurbulence(ABC):
     __repr__ = brief_repr
 
     @abstractmethod
-    def varying(self, steps: slice) -> NDArray:
+    def varying(self, steps: slice) -> np.ndarray:
         """Return the velocity (steps, heights, sides, 3) about its mean at each node [m/s]."""
 
     @property
@@ -63,7 +62,7 @@ class FrozenTurbulence(ABC):
         """The time after which the field repeats or ends [s]."""
         return len(self.time) * self.time[1]
 
-    def turbulence(self, time: NDArray, position: NDArray) -> NDArray:
+    def turbulence(self, time: np.ndarray, position: np.ndarray) -> np.ndarray:
         """Return the wind about its mean [m/s] at times [s] and points (times, ..., 3) [m].
 
         Positions and velocities are in wind axes. The interpolation is linear, and points outside
@@ -88,7 +87,7 @@ class FrozenTurbulence(ABC):
             wind[inside] = trilinear(self._piece(piece), *indices).view(_VECTOR)[:, 0]
         return wind.view(np.float32).reshape(position.shape)
 
-    def _piece(self, number: int) -> NDArray:
+    def _piece(self, number: int) -> np.ndarray:
         """Return `varying` in one piece and at the next step, which after the last is the first.
 
         Its axes are (heights, steps, sides, 3), so that successive steps are close in the memory.
@@ -105,7 +104,7 @@ class FrozenTurbulence(ABC):
         return piece
 
     @cached_property
-    def _recent_pieces(self) -> dict[int, NDArray]:
+    def _recent_pieces(self) -> dict[int, np.ndarray]:
         return {}
 
 
@@ -145,12 +144,12 @@ class WindField(FrozenTurbulence):
         """Side [m] of a square with the area of one cell of the grid."""
         return float(np.sqrt((self.y[1] - self.y[0]) * (self.z[1] - self.z[0])))
 
-    def varying(self, steps: slice) -> NDArray:
+    def varying(self, steps: slice) -> np.ndarray:
         """Return the velocity (steps, heights, sides, 3) about its mean at each node [m/s]."""
         return np.subtract(self.velocity[steps], self._mean, dtype=np.float32)
 
     @cached_property
-    def _mean(self) -> NDArray:
+    def _mean(self) -> np.ndarray:
         return self.velocity.mean(axis=0, dtype=float).astype(np.float32)
 
 
@@ -166,7 +165,7 @@ class RandomField(FrozenTurbulence):
 
     by_height: LargeArray
 
-    def varying(self, steps: slice) -> NDArray:
+    def varying(self, steps: slice) -> np.ndarray:
         """Return the velocity (steps, heights, sides, 3) about its mean at each node [m/s]."""
         count = len(self.time)
         first, end, _ = steps.indices(count)
@@ -177,7 +176,7 @@ class RandomField(FrozenTurbulence):
 def random_field(
     wind: WindState,
     grid: WindGrid,
-    hub: NDArray,
+    hub: np.ndarray,
     period: float,
     rng: np.random.Generator,
     allocate: Allocate = np.empty,
@@ -215,8 +214,8 @@ def random_field(
 
 
 def _random_harmonics(
-    wind: WindState, grid: WindGrid, omega: NDArray, rng: np.random.Generator
-) -> Iterator[tuple[slice, NDArray]]:
+    wind: WindState, grid: WindGrid, omega: np.ndarray, rng: np.random.Generator
+) -> Iterator[tuple[slice, np.ndarray]]:
     """Yield bands of the harmonics omega [rad/s], each with the amplitudes of the wind in it.
 
     These have the shape (harmonics, real and imaginary part, components u v w, nodes) [m/s].
@@ -251,7 +250,7 @@ def _random_harmonics(
             yield band, parts
 
 
-def _coherence_factor(decay: NDArray) -> NDArray | None:
+def _coherence_factor(decay: np.ndarray) -> np.ndarray | None:
     """Return the Cholesky factor of exp(-decay) (nodes, nodes); None for independent nodes."""
     if decay[0, 1:].min() > _INCOHERENT:
         return None

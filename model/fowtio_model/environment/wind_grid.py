@@ -9,7 +9,6 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.environment.wind import WindState, coherence_rate, wind_spectrum
 from fowtio_model.reuse import cached_property
@@ -90,16 +89,16 @@ class WindGrid:
         return self.points * (self.points + self.below)
 
     @cached_property
-    def nodes(self) -> NDArray:
+    def nodes(self) -> np.ndarray:
         """Lateral and vertical positions (size, 2) from the hub [m]."""
         index = np.indices((self.points, self.points + self.below)).reshape(2, -1).T
         return (index - [0, self.below] - (self.points - 1) / 2) * self.spacing
 
-    def attenuation(self, omega: NDArray) -> NDArray:
+    def attenuation(self, omega: np.ndarray) -> np.ndarray:
         """Return the factor of the interpolation in time on a spectrum at frequencies [rad/s]."""
         return np.sinc(omega * self.step / (2 * np.pi)) ** 4
 
-    def retained(self, wind: WindState, rate: NDArray) -> NDArray:
+    def retained(self, wind: WindState, rate: np.ndarray) -> np.ndarray:
         """Return the fraction of the wind's variance that bilinear interpolation keeps on average.
 
         The coherence exp(-rate distance) has the `rate` (...) [1/m]. The result is 1 unless the
@@ -111,14 +110,14 @@ class WindGrid:
         decay = rate[..., None] * distance * (wind.averaging == "rotor")
         return np.exp(-decay) @ [4, 2, 2, 1] / 9
 
-    def variance(self, wind: WindState, omega: NDArray) -> float:
+    def variance(self, wind: WindState, omega: np.ndarray) -> float:
         """Return the mean variance [m²/s²] of the interpolated wind over frequencies [rad/s]."""
         retained = self.retained(wind, coherence_rate(wind, omega))
         return float(
             np.trapezoid(wind_spectrum(wind, omega) * retained * self.attenuation(omega), omega)
         )
 
-    def weights(self, position: NDArray) -> scipy.sparse.csr_array:
+    def weights(self, position: np.ndarray) -> scipy.sparse.csr_array:
         """Return the weights (nodes, points) of bilinear interpolation.
 
         `position` (points, 2) is lateral and vertical, from the hub [m]. Points outside the grid

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import eigh
 
 from fowtio_model.catalogue import MEMBER_LOADS
@@ -42,14 +42,14 @@ _DEPENDENT = 1e-9  # of the strain energy of a shape, below which the others alr
 class AttachedMass(NamedTuple):
     """A body that is fixed to the section of the frame nearest to an anchor (3,) [m]."""
 
-    anchor: NDArray
+    anchor: np.ndarray
     body: RigidBody
 
 
 class PotentialBody(NamedTuple):
     """The coefficients, about the origin, of one of several bodies; and its anchor (3,) [m]."""
 
-    anchor: NDArray
+    anchor: np.ndarray
     hydro: HydroCoefficients
 
 
@@ -146,19 +146,19 @@ class Deformations:
 
     dofs: Dofs
     fields: Fields
-    rigid: NDArray
+    rigid: np.ndarray
 
-    def motion(self, points: ArrayLike, anchors: ArrayLike | None = None) -> NDArray:
+    def motion(self, points: ArrayLike, anchors: ArrayLike | None = None) -> np.ndarray:
         """Return translation and rotation (points, 6, 6 + fields) of points; see `Fields.at`."""
         of_axes = rigid_motion(np.reshape(points, (-1, 3)))
         return np.dstack([of_axes, self.fields.at(points, anchors) - of_axes @ self.rigid])
 
-    def displacement(self, points: ArrayLike) -> NDArray:
+    def displacement(self, points: ArrayLike) -> np.ndarray:
         """Return the translation (points, 3, 6 + fields) of points (points, 3)."""
         return self.motion(points)[:, :3]
 
     @property
-    def base(self) -> NDArray:
+    def base(self) -> np.ndarray:
         """Motion (6, fields) of the tower base, as a rigid motion about the origin."""
         return -self.rigid
 
@@ -225,7 +225,7 @@ class HullModes:
         self.damping = self.shapes.T @ damping @ self.shapes
         self.body = self.with_influence(loads=())
 
-    def _normalised(self, shapes: NDArray, mean_axes_motion: NDArray) -> NDArray:
+    def _normalised(self, shapes: np.ndarray, mean_axes_motion: np.ndarray) -> np.ndarray:
         """Scale mode shapes (dofs, modes) so that the largest displacement of a mass is +1 in each.
 
         Displacements are relative to the mean axes, which move by `mean_axes_motion` (6, dofs).
@@ -238,7 +238,7 @@ class HullModes:
         largest_rows = np.abs(displacement).argmax(axis=0)  # one for each mode
         return shapes / displacement[largest_rows].diagonal()
 
-    def _strip_boundaries(self) -> NDArray:
+    def _strip_boundaries(self) -> np.ndarray:
         """Return the points (points, 3) [m] at which the strips of the wetted members must end.
 
         These are the joints, and the sections whose loads are output. Each strip thus loads only
@@ -251,7 +251,7 @@ class HullModes:
             output_nodes.append(frame.mesh.ends[element, end])
         return np.vstack([frame.joints, frame.mesh.nodes[output_nodes]])
 
-    def _deformation_mass(self, rigid: NDArray) -> NDArray:
+    def _deformation_mass(self, rigid: np.ndarray) -> np.ndarray:
         """Return the mass matrix (dofs, dofs) of the frame's motion relative to the mean axes.
 
         It is (U - N R)ᵀ M (U - N R). The masses M move by U per DOF of the frame and by N per rigid
@@ -290,7 +290,7 @@ class HullModes:
         # The added masses come last and weigh nothing.
         self.weight = self.hydro.gravity * np.pad(mass[:, 0, 0], (0, len(self.mass) - len(mass)))
 
-    def _weights_of_mean_axes(self) -> tuple[NDArray, NDArray, NDArray]:
+    def _weights_of_mean_axes(self) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return points and anchors (points, 3), and the weights (points, 6, 6) of the mean axes.
 
         The mean axes follow the rigid motion x = Σ Wᵀ u that best fits the motions u of the points,
@@ -314,7 +314,7 @@ class HullModes:
         rigid_mass = work(momentum, rigid_motion(points))
         return points, anchors, momentum @ np.linalg.inv(rigid_mass)
 
-    def _rigid_part(self, fields: Fields) -> NDArray:
+    def _rigid_part(self, fields: Fields) -> np.ndarray:
         """Return the motion (6, fields) of the mean axes in some fields."""
         points, anchors, weights = self._mean_axes
         return fields.work_of(points, anchors, weights).T
@@ -344,11 +344,13 @@ class HullModes:
         return Deformations(dofs, fields, self._rigid_part(fields))
 
 
-def _translational(matrices: NDArray) -> NDArray:
+def _translational(matrices: np.ndarray) -> np.ndarray:
     return np.pad(matrices, [(0, 0), (0, 3), (0, 3)])
 
 
-def _with_separate_fairleads(mooring: MooringSystem | None) -> tuple[MooringSystem | None, NDArray]:
+def _with_separate_fairleads(
+    mooring: MooringSystem | None,
+) -> tuple[MooringSystem | None, np.ndarray]:
     """Return a copy of the moorings in which each fairlead moves as a separate floater.
 
     Its solution has the force and the stiffness at every fairlead, instead of their resultant. The
@@ -368,7 +370,9 @@ def _with_separate_fairleads(mooring: MooringSystem | None) -> tuple[MooringSyst
     return separate, mooring.position[fairleads]
 
 
-def _mode_shapes(mass: NDArray, stiffness: NDArray, rigid: NDArray, count: int) -> NDArray:
+def _mode_shapes(
+    mass: np.ndarray, stiffness: np.ndarray, rigid: np.ndarray, count: int
+) -> np.ndarray:
     """Return at most `count` orthogonal shapes (dofs, modes), in ascending order of frequency.
 
     They span the lowest modes of the free hull, and its static deflections under the six loads of

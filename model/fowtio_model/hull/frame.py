@@ -17,7 +17,7 @@ from typing import Literal
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import block_diag, eigh
 
 from fowtio_model.beam import SHEAR_STRAIN, bending_shapes
@@ -56,7 +56,7 @@ class Beam:
 
     name: str
     joints: tuple[int, int]
-    axes: NDArray
+    axes: np.ndarray
     sections: tuple[BeamSection, ...]
     ends: tuple[BeamSection, ...] = ()
     member: str = ""
@@ -80,11 +80,11 @@ class Hinge:
 
     joint: int
     kind: Literal["universal", "pin", "ball"]
-    axis: NDArray
+    axis: np.ndarray
     stiffness: float = 0.0
 
 
-def beam_axes(direction: NDArray) -> NDArray:
+def beam_axes(direction: np.ndarray) -> np.ndarray:
     """Return SubDyn's axes as rows (3, 3): z is along a direction (3,), and x is horizontal."""
     z = direction / np.linalg.norm(direction)
     level = np.hypot(*z[:2])
@@ -106,7 +106,7 @@ class BeamFrame:
         Damping ratios of the clamped modes in air; the last one applies to all higher modes.
     """
 
-    joints: NDArray
+    joints: np.ndarray
     beams: tuple[Beam, ...]
     base: tuple[int, ...]
     damping: tuple[float, ...] = (0.01,)
@@ -128,10 +128,10 @@ class Fields:
     """
 
     mesh: FrameMesh
-    nodal: NDArray
-    inside: NDArray
+    nodal: np.ndarray
+    inside: np.ndarray
 
-    def at(self, points: ArrayLike, anchors: ArrayLike | None = None) -> NDArray:
+    def at(self, points: ArrayLike, anchors: ArrayLike | None = None) -> np.ndarray:
         """Interpolate the displacement fields of the beam frame to `points` (points, 3) [m].
 
         A point need not lie on a beam. A rigid arm joins it to the cross section that is nearest to
@@ -149,7 +149,7 @@ class Fields:
         end_motion[follows_node] = self.nodal[element[follows_node]]
         return shape_functions @ end_motion
 
-    def work_of(self, points: NDArray, anchors: NDArray, loads: NDArray) -> NDArray:
+    def work_of(self, points: np.ndarray, anchors: np.ndarray, loads: np.ndarray) -> np.ndarray:
         """Return the work (fields, loads) of loads (points, 6, loads), via their nodal loads."""
         element, at_node, shapes = self.mesh.sampling(points, anchors)
         on_ends = np.zeros((2, *self.nodal.shape[:2], loads.shape[2]))
@@ -157,14 +157,14 @@ class Fields:
         return work(self.inside, on_ends[0]) + work(self.nodal, on_ends[1])
 
     @property
-    def work_of_pretension(self) -> NDArray:
+    def work_of_pretension(self) -> np.ndarray:
         """The work (fields,) of the cables, which pull their ends together."""
         pretension = np.array([section.pretension or 0.0 for section in self.mesh.sections])
         start, end = self.inside[:, 2], self.inside[:, 8]
         return pretension @ (start - end)
 
 
-def work(motion: NDArray, loads: NDArray) -> NDArray:
+def work(motion: np.ndarray, loads: np.ndarray) -> np.ndarray:
     """Return the work (fields, loads) of loads on the motion of their points.
 
     `motion` is (points, components, fields), and `loads` is (points, components, loads).
@@ -172,7 +172,7 @@ def work(motion: NDArray, loads: NDArray) -> NDArray:
     return np.tensordot(motion, loads, ((0, 1), (0, 1)))
 
 
-def rigid_motion(points: ArrayLike) -> NDArray:
+def rigid_motion(points: ArrayLike) -> np.ndarray:
     """Return translation and rotation (..., 6, 6) of points (..., 3) per motion of the origin."""
     translation = point_motion(points)
     return np.concatenate([translation, np.zeros_like(translation) + np.eye(6)[3:]], axis=-2)
@@ -197,7 +197,7 @@ class FrameMesh:
         """Divide the beams into elements, and assemble their stiffness matrix."""
         self.frame = frame
         self.nodes, self.ends, self.first = _divide_beams(frame)
-        self._samplings: dict[bytes, tuple[NDArray, NDArray, NDArray]] = {}
+        self._samplings: dict[bytes, tuple[np.ndarray, np.ndarray, np.ndarray]] = {}
 
         self.sections = [section for beam in frame.beams for section in beam.sections]
         self.rigidity = np.array([section.rigidity for section in self.sections])
@@ -230,14 +230,14 @@ class FrameMesh:
             self.stiffness = basis.T @ self.stiffness @ basis
         self.unit = Fields(self, end_motion, end_motion)
 
-    def _groups(self, links: NDArray) -> NDArray:
+    def _groups(self, links: np.ndarray) -> np.ndarray:
         """Label the nodes (nodes,) that some elements join, counting the tower base as a link."""
         base = self.frame.base
         pairs = np.vstack([self.ends[links], [(base[0], joint) for joint in base]])
         graph = scipy.sparse.coo_array((np.ones(len(pairs)), pairs.T), shape=[len(self.nodes)] * 2)
         return scipy.sparse.csgraph.connected_components(graph, directed=False)[1]
 
-    def _constrained_motions(self) -> NDArray:
+    def _constrained_motions(self) -> np.ndarray:
         """Return the motion (elements, 12, dofs) of the element ends, in their axes, per unit DOF.
 
         Nodes that rigid links join form a group, with the six DOFs of its first node. The group of
@@ -264,7 +264,7 @@ class FrameMesh:
         # e: element, n: its end, i: component of the motion, g: free group, j: its DOF
         return np.einsum("eng,enij->enigj", follows, motion).reshape(len(self.ends), 12, -1)
 
-    def _released(self, end_motion: NDArray, hinge: Hinge) -> tuple[NDArray, NDArray]:
+    def _released(self, end_motion: np.ndarray, hinge: Hinge) -> tuple[np.ndarray, np.ndarray]:
         """Add the free rotations of a hinge to the DOFs of the frame.
 
         Of the beams that meet there, the first rotates with the node, and each further one relative
@@ -296,7 +296,7 @@ class FrameMesh:
         about_mean = np.kron(np.eye(len(others)) - 1 / len(beams), np.eye(axes.shape[1]))
         return end_motion, meeting.sum() * hinge.stiffness * about_mean
 
-    def _resisted_motions(self, end_motion: NDArray) -> NDArray:
+    def _resisted_motions(self, end_motion: np.ndarray) -> np.ndarray:
         """Return a basis (dofs, shapes) of the motions that have a stiffness.
 
         It omits idle rotations, such as the spin of a strut between two ball joints, which would
@@ -324,7 +324,7 @@ class FrameMesh:
                 raise ValueError(f"no stiffness resists a motion of member {', '.join(loose)}")
         return motions[:, ~idle]
 
-    def shapes(self, element: NDArray, xi: NDArray) -> tuple[NDArray, NDArray]:
+    def shapes(self, element: np.ndarray, xi: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the shape functions of Timoshenko elements (...) at fractions xi of their length.
 
         Returns
@@ -362,22 +362,24 @@ class FrameMesh:
         return motion, strain
 
     @property
-    def gauss_points(self) -> tuple[NDArray, NDArray]:
+    def gauss_points(self) -> tuple[np.ndarray, np.ndarray]:
         """Element and fraction (elements, points) of the quadrature points."""
         element, xi = np.meshgrid(np.arange(len(self.ends)), _ALONG, indexing="ij")
         return element, xi
 
-    def _element_stiffness(self) -> NDArray:
+    def _element_stiffness(self) -> np.ndarray:
         """Return the stiffness matrices (elements, 12, 12) in the axes of the elements."""
         strain = self.shapes(*self.gauss_points)[1]
         rigidity = self.rigidity * (self.length * ~self.rigid)[:, None]
         return np.tensordot(strain.mT @ (rigidity[:, None, :, None] * strain), _WEIGHTS / 2, (1, 0))
 
-    def points(self, element: NDArray, xi: NDArray) -> NDArray:
+    def points(self, element: np.ndarray, xi: np.ndarray) -> np.ndarray:
         """Return the points (..., 3) at fractions (...) of elements."""
         return self.nodes[self.ends[element, 0]] + xi[..., None] * self.chord[element]
 
-    def sampling(self, points: NDArray, anchors: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    def sampling(
+        self, points: np.ndarray, anchors: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return how points (points, 3) move with the finite elements; the result is cached.
 
         Each point is rigidly attached to the cross section that is nearest to its entry in
@@ -407,7 +409,7 @@ class FrameMesh:
         self._samplings[key] = read_only((element, at_node.astype(int), shapes))
         return self._samplings[key]
 
-    def _nearest_sections(self, points: NDArray) -> tuple[NDArray, NDArray]:
+    def _nearest_sections(self, points: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the element nearest to each point (points, 3), and the fraction of its length."""
         # Project every point on the axis of every element; xi is (points, elements).
         from_start = points[:, None] - self.nodes[self.ends[:, 0]]
@@ -437,21 +439,21 @@ class FrameMesh:
                 )
         return bodies
 
-    def mass_matrix(self, points: NDArray, anchors: NDArray, mass: NDArray) -> NDArray:
+    def mass_matrix(self, points: np.ndarray, anchors: np.ndarray, mass: np.ndarray) -> np.ndarray:
         """Return the mass matrix (dofs, dofs) of masses (points, 6, 6) about their points."""
         element, _, shapes = self.sampling(points, anchors)
         of_elements = np.zeros((len(self.ends), 12, 12))
         np.add.at(of_elements, element, shapes.mT @ mass @ shapes)
         return work(self.unit.nodal, of_elements @ self.unit.nodal)
 
-    def damping(self, mass: NDArray) -> NDArray:
+    def damping(self, mass: np.ndarray) -> np.ndarray:
         """Return the modal damping K Φ diag(2 ζ / ω) Φᵀ K (dofs, dofs) for a mass matrix."""
         squared_times, shapes = eigh(mass, self.stiffness)  # 1 / ω², and unit modal stiffness
         ratios = np.take(self.frame.damping, np.arange(len(mass)), mode="clip")[::-1]
         loads = self.stiffness @ shapes
         return loads * 2 * ratios * np.sqrt(np.abs(squared_times)) @ loads.T
 
-    def influence(self, shapes: NDArray, loads: Sequence[tuple[int, int]]) -> Fields:
+    def influence(self, shapes: np.ndarray, loads: Sequence[tuple[int, int]]) -> Fields:
         """Return the displacement fields of `shapes` (dofs, count), then those of section `loads`.
 
         The field of a section load is its influence field: the work of any external loads on it
@@ -475,7 +477,7 @@ class FrameMesh:
         return Fields(self, nodal, inside)
 
 
-def _free_axes(hinge: Hinge, to_local: NDArray) -> NDArray:
+def _free_axes(hinge: Hinge, to_local: np.ndarray) -> np.ndarray:
     """Return the unit axes (3, rotations) about which a hinge lets an element rotate.
 
     They are in the axes of the element, to which `to_local` (3, 3) converts global vectors.
@@ -487,7 +489,7 @@ def _free_axes(hinge: Hinge, to_local: NDArray) -> NDArray:
     return to_local  # a ball joint frees all three global axes
 
 
-def _divide_beams(frame: BeamFrame) -> tuple[NDArray, NDArray, dict[str, int]]:
+def _divide_beams(frame: BeamFrame) -> tuple[np.ndarray, np.ndarray, dict[str, int]]:
     """Divide each beam into elements of equal length, one for each of its sections.
 
     Returns the nodes (nodes, 3) [m] with the joints first, the indices (elements, 2) of the nodes

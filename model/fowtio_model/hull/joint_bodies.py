@@ -12,7 +12,6 @@ from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.linalg import eigh
 
 from fowtio_model.conventions import move_force, move_matrix, point_motion, weight_stiffness
@@ -27,10 +26,10 @@ _TRACE = 1e-4  # of the masses; it gives every motion some added mass, which can
 class JointBody(NamedTuple):
     """Coefficients, and a constant load (6,) and stiffness (6, 6), all about a `position` (3,)."""
 
-    position: NDArray
+    position: np.ndarray
     hydro: HydroCoefficients
-    load: NDArray
-    stiffness: NDArray
+    load: np.ndarray
+    stiffness: np.ndarray
 
 
 def joint_bodies(modes: HullModes, most: int) -> list[JointBody]:
@@ -83,7 +82,9 @@ def joint_bodies(modes: HullModes, most: int) -> list[JointBody]:
     return [JointBody(np.zeros(3), remainder, *cancelled), *bodies]
 
 
-def _representative(joints: NDArray, points: NDArray, weights: NDArray, most: int) -> NDArray:
+def _representative(
+    joints: np.ndarray, points: np.ndarray, weights: np.ndarray, most: int
+) -> np.ndarray:
     """Return a few joints that lie near weighted points, by dropping the least useful in turn."""
     joints = joints[np.unique(_nearest(joints, points))]
     while len(joints) > most:
@@ -93,19 +94,19 @@ def _representative(joints: NDArray, points: NDArray, weights: NDArray, most: in
     return joints
 
 
-def _nearest(joints: NDArray, points: NDArray) -> NDArray:
+def _nearest(joints: np.ndarray, points: np.ndarray) -> np.ndarray:
     """Return the index of the joint that is nearest to each point (points, 3)."""
     return np.linalg.norm(points[:, None] - joints, axis=2).argmin(axis=1)
 
 
-def _summed(joints: NDArray, points: NDArray, values: NDArray) -> NDArray:
+def _summed(joints: np.ndarray, points: np.ndarray, values: np.ndarray) -> np.ndarray:
     """Return the sums (joints, ...) of the values (points, ...) that are nearest to each joint."""
     sums = np.zeros((len(joints), *values.shape[1:]))
     np.add.at(sums, _nearest(joints, points), values)
     return sums
 
 
-def _scaled_to(parts: NDArray, total: NDArray) -> NDArray:
+def _scaled_to(parts: np.ndarray, total: np.ndarray) -> np.ndarray:
     """Return the matrices T A Tᵀ of parts A (n, 6, 6), so that their sum S becomes a `total`.
 
     T = (total S⁻¹)^1/2 keeps each part positive. A difference at one node could be a negative mass.
@@ -117,8 +118,8 @@ def _scaled_to(parts: NDArray, total: NDArray) -> NDArray:
 
 
 def _excitation(
-    modes: HullModes, hydro: HydroCoefficients, joints: NDArray, mass: NDArray
-) -> NDArray:
+    modes: HullModes, hydro: HydroCoefficients, joints: np.ndarray, mass: np.ndarray
+) -> np.ndarray:
     """Return the wave loads (joints, headings, frequencies, 6) of the strips near each joint.
 
     What they lack of the coefficients is distributed as the `mass` (joints, 6, 6) is.
@@ -136,7 +137,7 @@ def _excitation(
     return forces + np.einsum("jik,hnk->jhni", shares, hydro.excitation - forces.sum(axis=0))
 
 
-def _hydrostatics(modes: HullModes, joints: NDArray) -> tuple[NDArray, NDArray]:
+def _hydrostatics(modes: HullModes, joints: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return load (joints, 6) and stiffness (joints, 6, 6) of the vertical pressure forces."""
     strips, hydro = modes.in_still_water, modes.hydro
     assert strips is not None

@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import point_motion, rigid_mass, skew, weight_stiffness
 from fowtio_model.dynamics.excitation import Excitation
@@ -31,7 +30,7 @@ _RIGID, _ROTATIONS, _ELASTIC = slice(6), slice(3, 6), slice(6, None)  # among th
 _UP = np.array([0.0, 0.0, 1.0])
 
 
-def geometric_stiffness(displacement: NDArray, force: NDArray) -> NDArray:
+def geometric_stiffness(displacement: np.ndarray, force: np.ndarray) -> np.ndarray:
     """Return the geometric stiffness (dofs, dofs) of forces that keep their direction.
 
     Mode j moves the point of a force F by u_j, which adds the moment u_j × F. The stiffness is
@@ -99,7 +98,7 @@ class HullLoads(Force):
         # This mask removes the terms that the rigid hull already has.
         self.beyond_rigid = np.ones((len(self.dofs),) * 2)
         self.beyond_rigid[_RIGID, _RIGID] = 0.0
-        self._line_cache: dict[bytes, tuple[NDArray, NDArray]] = {}
+        self._line_cache: dict[bytes, tuple[np.ndarray, np.ndarray]] = {}
 
     @cached_property
     def constant(self) -> ConstantMatrices:
@@ -140,7 +139,7 @@ class HullLoads(Force):
             source="beam frame, with the masses and the water at its members",
         )
 
-    def _mass_matrix(self) -> NDArray:
+    def _mass_matrix(self) -> np.ndarray:
         """Return the mass and infinite-frequency added mass (dofs, dofs) of the hull.
 
         The point masses m give Σ Jᵀ m J, with their motions J per DOF. What their total lacks of
@@ -154,7 +153,7 @@ class HullLoads(Force):
         point_mass = work(self.at_masses, self.modes.mass @ self.at_masses)
         return point_mass + self.rigid_fit.T @ missing_mass @ self.rigid_fit
 
-    def _vertical_loads(self) -> tuple[NDArray, NDArray]:
+    def _vertical_loads(self) -> tuple[np.ndarray, np.ndarray]:
         """Return force (dofs,) and geometric stiffness (dofs, dofs) of the vertical point loads.
 
         These are the weights, and the buoyancy of separate potential-flow bodies.
@@ -181,7 +180,7 @@ class HullLoads(Force):
         displacement, force = np.concatenate(displacements), np.concatenate(forces)
         return np.tensordot(force, displacement), geometric_stiffness(displacement, force)
 
-    def _hydrostatics(self) -> tuple[NDArray, NDArray]:
+    def _hydrostatics(self) -> tuple[np.ndarray, np.ndarray]:
         """Return force (dofs,) and stiffness (dofs, dofs) of the pressure in still water.
 
         They are the work of the pressure on the members' strips, for the motion of each DOF.
@@ -208,7 +207,7 @@ class HullLoads(Force):
         stiffness[_RIGID] = stiffness[:, _RIGID].T  # by symmetry, from the complete columns
         return np.tensordot(force, translation), stiffness
 
-    def static(self, position: NDArray) -> tuple[NDArray, NDArray]:
+    def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return force (cases, dofs) and stiffness (cases, dofs, dofs) of the mooring lines."""
         if self.modes.lines is None:
             return super().static(position)
@@ -226,7 +225,7 @@ class HullLoads(Force):
         force, stiffness = map(np.array, zip(*solutions, strict=True))
         return force - (stiffness @ (position - rounded)[..., None])[..., 0], stiffness
 
-    def _line_loads(self, position: NDArray) -> tuple[NDArray, NDArray]:
+    def _line_loads(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the force (dofs,) and stiffness (dofs, dofs) of the moorings on the elastic modes.
 
         The lines are solved at the platform motions of `position` (dofs,), without deformation.
@@ -252,7 +251,7 @@ class HullLoads(Force):
         force = np.pad(modal_force, (6, 0))  # zero on the six platform motions
         return force, stiffness
 
-    def linearise(self, position: NDArray, excitation: Excitation) -> LinearTerms:
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return wave excitation, radiation and mooring stiffness of the hull's elastic modes."""
         omega, heading, hydro = excitation.omega, excitation.heading, self.modes.hydro
         _, line_stiffness = self.static(position)

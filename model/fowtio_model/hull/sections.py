@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 
 @dataclass(frozen=True, eq=False)
@@ -35,8 +34,8 @@ class BeamSection:
         Pretension of a cable; None for a beam or a rigid link.
     """
 
-    rigidity: NDArray
-    inertia: NDArray
+    rigidity: np.ndarray
+    inertia: np.ndarray
     material: tuple[float, ...] = ()
     size: tuple[float, ...] = ()
     wall: float = 0.0

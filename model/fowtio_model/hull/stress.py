@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.linalg import block_diag
 
 from fowtio_model.conventions import even_angles
@@ -55,7 +54,7 @@ def stressed_ends(frame: BeamFrame) -> list[BeamEnd]:
     ]
 
 
-def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], NDArray]:
+def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], np.ndarray]:
     """Return section loads, the names of stresses, and the matrix (stresses, loads) between them.
 
     Each of the `stressed_ends` has `POINTS` stresses.
@@ -67,7 +66,7 @@ def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], NDA
     return loads, names, block_diag(*(_stress_per_load(end.section) for end in ends))
 
 
-def _stress_per_load(section: BeamSection) -> NDArray:
+def _stress_per_load(section: BeamSection) -> np.ndarray:
     """Return the factors (points, 3) of σ = N / A + M_x y / I_x - M_y x / I_y.
 
     The points of a box are its corners and the middles of its sides.

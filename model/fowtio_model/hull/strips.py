@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.hydro.coefficients import HydroCoefficients
 from fowtio_model.hydro.morison import InertiaElements
@@ -24,7 +23,7 @@ _NO_BUOYANCY = np.zeros(2)  # only the rigid hull needs the integrals over the w
 
 
 def wave_elements(
-    members: Members, hydro: HydroCoefficients, nodes: NDArray, *, estimate: bool
+    members: Members, hydro: HydroCoefficients, nodes: np.ndarray, *, estimate: bool
 ) -> InertiaElements | None:
     """Return the Morison elements that distribute added mass and wave loads over an elastic hull.
 
@@ -57,7 +56,7 @@ def _with_ideal_flow(
     members: Members,
     ideal: list[StripMember],
     hydro: HydroCoefficients,
-    nodes: NDArray,
+    nodes: np.ndarray,
     share: float,
 ) -> InertiaElements | None:
     """Return the Morison inertia elements of all members, in strips that end at the `nodes`.
@@ -94,7 +93,7 @@ def _with_ideal_flow(
 
 
 def hydrostatic_elements(
-    members: Members, hydro: HydroCoefficients, nodes: NDArray, *, estimate: bool
+    members: Members, hydro: HydroCoefficients, nodes: np.ndarray, *, estimate: bool
 ) -> InertiaElements | None:
     """Return the strips that distribute the hydrostatic pressure over the members.
 

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import point_motion, turn_about_z, weight_stiffness
 from fowtio_model.environment.airy import wavenumber
@@ -46,13 +45,13 @@ class HydroBody:
         From the origin, in global axes [m].
     """
 
-    position: NDArray = field(default_factory=lambda: np.zeros(3))
+    position: np.ndarray = field(default_factory=lambda: np.zeros(3))
     rotation: float = 0.0
     volume: float | None = None
-    centre_of_buoyancy: NDArray | None = None
+    centre_of_buoyancy: np.ndarray | None = None
 
 
-def body_motions(bodies: Sequence[HydroBody]) -> NDArray:
+def body_motions(bodies: Sequence[HydroBody]) -> np.ndarray:
     """Return the motions (6 × bodies, 6) of bodies in their own axes, per platform motion."""
     rotation = np.eye(6)[3:]  # all points of a rigid body have the same
     blocks = []
@@ -102,7 +101,7 @@ def rigid_body(bodies: Sequence[HydroBody], **fields: Any) -> HydroCoefficients:
     return HydroCoefficients(**fields, **displacement(bodies))
 
 
-def superposed(parts: Sequence[HydroCoefficients], crests: NDArray) -> HydroCoefficients:
+def superposed(parts: Sequence[HydroCoefficients], crests: np.ndarray) -> HydroCoefficients:
     """Return the sum of the coefficients of bodies that do not disturb each other's waves.
 
     `parts` has the coefficients of each body about the origin. The phases of its excitation refer
@@ -137,7 +136,7 @@ def superposed(parts: Sequence[HydroCoefficients], crests: NDArray) -> HydroCoef
     return replace(first, omega=omega, notes=notes, **sums, **displacement(parts))
 
 
-def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity: float) -> QTF:
+def superposed_qtf(parts: Sequence[QTF], crests: np.ndarray, depth: float, gravity: float) -> QTF:
     """Return the sum of the QTFs of bodies that do not disturb each other's waves.
 
     `parts` has the QTF of each body about the origin. Its phases refer to a wave crest at the
@@ -183,13 +182,13 @@ def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity:
     )
 
 
-def _union(grids: Sequence[NDArray]) -> NDArray:
+def _union(grids: Sequence[np.ndarray]) -> np.ndarray:
     """Return the frequencies of several files, without those that differ by rounding."""
     values = np.sort(np.concatenate(grids))
     return values[np.diff(values, prepend=0.0) > _SAME * values]
 
 
-def _common_headings(grids: Sequence[NDArray], crests: NDArray) -> NDArray:
+def _common_headings(grids: Sequence[np.ndarray], crests: np.ndarray) -> np.ndarray:
     """Return headings that all grids cover, fine enough for the phases between the bodies.
 
     `grids` has the headings [rad] of each body, and `crests` (bodies, 3) the points [m] to which

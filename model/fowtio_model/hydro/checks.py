@@ -6,7 +6,7 @@ Theory: docs/reference/formats.md#hydrodynamic-coefficients
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.environment.airy import group_velocity, wavenumber
 from fowtio_model.hydro.coefficients import HydroCoefficients
@@ -18,7 +18,7 @@ _RESOLVED = 3.0  # wavenumber times radius up to which steps of 30° give the me
 _NEGLIGIBLE = 1e-6  # of the largest diagonal value: yaw of a body of revolution
 
 
-def scaled(matrices: ArrayLike) -> NDArray:
+def scaled(matrices: ArrayLike) -> np.ndarray:
     """Return matrices A (frequencies, 6, 6) without units: A_ij / √(max|A_ii| max|A_jj|)."""
     matrices = np.asarray(matrices, dtype=float)
     peak = np.abs(np.einsum("nii->ni", matrices)).max(axis=0)
@@ -39,7 +39,7 @@ def minimum_eigenvalue(matrices: ArrayLike) -> float:
     return float(np.linalg.eigvalsh((values + values.mT) / 2).min())
 
 
-def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
+def haskind_ratio(hydro: HydroCoefficients) -> np.ndarray | None:
     """Return the ratio of the radiation damping that the excitation X implies to the stated one.
 
     Haskind's relation is B_jj = k / (4 ρ g c_g) times the mean of |X_j|² over all headings, so
@@ -118,7 +118,7 @@ def surge_force_ratio(hydro: HydroCoefficients, draft: float) -> complex | None:
     return complex(np.median(ratio.real), np.median(ratio.imag))
 
 
-def _heading_quadrature(heading: NDArray) -> tuple[NDArray | None, NDArray]:
+def _heading_quadrature(heading: np.ndarray) -> tuple[np.ndarray | None, np.ndarray]:
     """Return indices and trapezoidal weights of ascending headings [rad], for a mean over a turn.
 
     The headings must span a full turn, or half of one that starts on the x axis. Otherwise, or if

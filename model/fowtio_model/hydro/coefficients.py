@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze, turn_about_z
 from fowtio_model.describe import brief_repr
@@ -86,16 +86,16 @@ class HydroCoefficients:
         If shapes or values are inconsistent.
     """
 
-    omega: NDArray
-    added_mass: NDArray
-    radiation_damping: NDArray
-    added_mass_zero: NDArray | None = None
-    added_mass_infinite: NDArray | None = None
-    heading: NDArray | None = None
-    excitation: NDArray | None = None
-    hydrostatic_stiffness: NDArray | None = None
+    omega: np.ndarray
+    added_mass: np.ndarray
+    radiation_damping: np.ndarray
+    added_mass_zero: np.ndarray | None = None
+    added_mass_infinite: np.ndarray | None = None
+    heading: np.ndarray | None = None
+    excitation: np.ndarray | None = None
+    hydrostatic_stiffness: np.ndarray | None = None
     volume: float | None = None
-    centre_of_buoyancy: NDArray | None = None
+    centre_of_buoyancy: np.ndarray | None = None
     density: float = 1025.0
     gravity: float = 9.80665
     depth: float = np.inf
@@ -144,7 +144,7 @@ class HydroCoefficients:
         return refined(self)
 
     @cached_property
-    def completed_excitation(self) -> tuple[NDArray, NDArray]:
+    def completed_excitation(self) -> tuple[np.ndarray, np.ndarray]:
         """Headings [rad] and excitation, with those that follow from the symmetry of the hull.
 
         Raises
@@ -177,7 +177,7 @@ class HydroCoefficients:
         return float(np.sqrt(self.gravity / self.length_scale))
 
 
-def _turned(forces: NDArray, angles: NDArray) -> NDArray:
+def _turned(forces: np.ndarray, angles: np.ndarray) -> np.ndarray:
     """Return forces (frequencies, 6) rotated about z by each of some angles [rad]."""
     return np.array([forces @ turn_about_z(angle).T for angle in angles])
 
@@ -193,7 +193,7 @@ def _is_body_of_revolution(hydro: HydroCoefficients) -> bool:
     return bool(sway and yaw < _ROUND * roll and np.all(error <= 0.01 * largest_of_kind(size)))
 
 
-def infinite_added_mass(hydro: HydroCoefficients) -> NDArray:
+def infinite_added_mass(hydro: HydroCoefficients) -> np.ndarray:
     """Return the infinite-frequency added mass (6, 6).
 
     Without it in the data it is that of the highest frequency.
@@ -228,7 +228,7 @@ def with_members(hydro: HydroCoefficients, members: InertiaElements) -> HydroCoe
     if volume > 0:
         centre = (hull_volume * centre + members.volume * members.centre) / volume
 
-    def add_if_given(matrix: NDArray | None, addition: NDArray) -> NDArray | None:
+    def add_if_given(matrix: np.ndarray | None, addition: np.ndarray) -> np.ndarray | None:
         return None if matrix is None else matrix + addition
 
     mass = added_mass_of(members)
@@ -253,7 +253,7 @@ def without_members(hydro: HydroCoefficients) -> HydroCoefficients:
     volume = hydro.volume - members.volume
     moment = hydro.volume * hydro.centre_of_buoyancy - members.volume * members.centre
 
-    def less(matrix: NDArray | None, of_members: NDArray) -> NDArray | None:
+    def less(matrix: np.ndarray | None, of_members: np.ndarray) -> np.ndarray | None:
         return None if matrix is None else matrix - of_members
 
     mass = added_mass_of(members)
@@ -322,12 +322,12 @@ def tabulated(hydro: HydroCoefficients) -> HydroCoefficients:
     return replace(hydro, members=None, excitation=excitation_at(hydro, hydro.omega, hydro.heading))
 
 
-def damping_from_zero(hydro: HydroCoefficients) -> tuple[NDArray, NDArray]:
+def damping_from_zero(hydro: HydroCoefficients) -> tuple[np.ndarray, np.ndarray]:
     """Return frequencies and damping, with zero damping at zero frequency in front."""
     return np.append(0.0, hydro.omega), np.insert(hydro.radiation_damping, 0, 0.0, axis=0)
 
 
-def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, NDArray]:
+def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[np.ndarray, np.ndarray]:
     """Return added mass and radiation damping at any frequency.
 
     They are linear between the data, which keeps symmetry and non-negative damping. Below the data
@@ -359,7 +359,7 @@ def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, N
 
 def excitation_at(
     hydro: HydroCoefficients, omega: ArrayLike, heading: ArrayLike, *, low_frequency: str = "hold"
-) -> NDArray:
+) -> np.ndarray:
     """Return the excitation at any frequency and heading.
 
     Real and imaginary part are interpolated linearly in frequency; for the heading see the module
@@ -423,7 +423,7 @@ def excitation_at(
     )
 
 
-def _fading_slope(grid: NDArray, values: NDArray, omega: NDArray) -> NDArray | float:
+def _fading_slope(grid: np.ndarray, values: np.ndarray, omega: np.ndarray) -> np.ndarray | float:
     """Return the term (..., frequencies, 6) that lets the excitation leave its data without a kink.
 
     The `values` (..., grid, 6) end with F_n at the last frequency ω_n of the `grid` [rad/s]. Above
@@ -459,7 +459,7 @@ def refined(hydro: HydroCoefficients) -> HydroCoefficients:
     fine = np.unique(np.concatenate(intervals))
     is_new = ~np.isin(fine, omega)
 
-    def spline(values: NDArray, axis: int = 0) -> NDArray:
+    def spline(values: np.ndarray, axis: int = 0) -> np.ndarray:
         inner = scipy.interpolate.CubicSpline(omega, values, axis=axis)(fine[:-1])
         return np.append(inner, values.take([-1], axis), axis)  # the last one without rounding
 
@@ -475,7 +475,7 @@ def refined(hydro: HydroCoefficients) -> HydroCoefficients:
     )
 
 
-def _passive_damping(damping: NDArray, peak: NDArray) -> NDArray:
+def _passive_damping(damping: np.ndarray, peak: np.ndarray) -> np.ndarray:
     """Remove the negative eigenvalues from the symmetric part of damping (frequencies, 6, 6).
 
     The largest damping of each DOF, `peak` (6,), makes forces and moments comparable.
@@ -494,7 +494,7 @@ def most_parallel_heading(hydro: HydroCoefficients, heading: float) -> float:
     return float(hydro.heading[np.argmax(np.abs(np.cos(hydro.heading - heading)))])
 
 
-def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
+def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> np.ndarray:
     """Return whether the excitation data include headings (...) [rad].
 
     Data that span a full turn include all, and those of a symmetric hull their mirror images.
@@ -503,7 +503,7 @@ def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
     return within_headings(grid, np.asarray(heading, dtype=float))
 
 
-def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray) -> NDArray:
+def excitation_error(hydro: HydroCoefficients, heading: float, weights: np.ndarray) -> np.ndarray:
     """Estimate the relative error (6,) of the excitation that is interpolated to a heading [rad].
 
     It is the RMS error over the largest RMS force at any heading, in a sea that has the variances
@@ -517,7 +517,7 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
     return np.sqrt(error_variance / np.maximum(force_variance, floor))
 
 
-def extrapolation_error(hydro: HydroCoefficients, heading: float) -> NDArray:
+def extrapolation_error(hydro: HydroCoefficients, heading: float) -> np.ndarray:
     """Estimate the relative error (6,) of the excitation above the data, at a heading [rad].
 
     The upper third of the frequencies is extrapolated from the others. The result is twice the
@@ -543,7 +543,7 @@ def extrapolation_error(hydro: HydroCoefficients, heading: float) -> NDArray:
     return np.minimum(2 * error / np.maximum(size, 1e-300), 1.0)
 
 
-def _excitation_for(hydro: HydroCoefficients, heading: NDArray) -> tuple[NDArray, NDArray]:
+def _excitation_for(hydro: HydroCoefficients, heading: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the headings [rad] and the excitation from which to interpolate to some headings.
 
     Mirror images improve the interpolation within the data only if they complete a full turn.
@@ -556,7 +556,7 @@ def _excitation_for(hydro: HydroCoefficients, heading: NDArray) -> tuple[NDArray
     return hydro.heading, hydro.excitation
 
 
-def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
+def _at_heading(hydro: HydroCoefficients, heading: np.ndarray) -> np.ndarray:
     """Return the excitation (..., frequencies, 6) at headings of any shape."""
     grid, values = _excitation_for(hydro, heading)
     covered = within_headings(grid, heading)
@@ -573,7 +573,7 @@ def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
     return at_heading(grid, centred, heading) * _centre_phase(hydro, heading)
 
 
-def _centre_phase(hydro: HydroCoefficients, heading: NDArray) -> NDArray | float:
+def _centre_phase(hydro: HydroCoefficients, heading: np.ndarray) -> np.ndarray | float:
     """Return the phase factor (..., frequencies, 1) of the waves at the centre of buoyancy.
 
     It is 1 at all headings (...) [rad] if that centre is unknown or close to the origin.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from numpy.typing import NDArray
+import numpy as np
 
 WEIGHT = "weight"
 SPRINGS = "additional stiffness"
@@ -30,11 +30,11 @@ class PrintedMotions:
         Mass matrix of the run, for those motions.
     """
 
-    omega: NDArray
-    heading: NDArray
-    raos: NDArray
-    motion: NDArray
-    mass: NDArray | None = None
+    omega: np.ndarray
+    heading: np.ndarray
+    raos: np.ndarray
+    motion: np.ndarray
+    mass: np.ndarray | None = None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -58,7 +58,7 @@ class HydroContents:
 
     stiffness: str = "buoyancy alone"
     may_include: str = ""
-    additional: dict[str, NDArray] = field(default_factory=dict)
+    additional: dict[str, np.ndarray] = field(default_factory=dict)
     motions: PrintedMotions | None = None
     has_deck_centre: bool = False
     other_depth: float | None = None

@@ -15,7 +15,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.hydro.coefficients import (
     HydroCoefficients,
@@ -28,7 +27,9 @@ from fowtio_model.hydro.coefficients import (
 HYDRODYN_LAG = 1.5
 
 
-def memory_kernel(hydro: HydroCoefficients, length: float, step: float) -> tuple[NDArray, NDArray]:
+def memory_kernel(
+    hydro: HydroCoefficients, length: float, step: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the radiation kernel K(t) = 2/π ∫ B(ω) cos(ωt) dω at equal time steps.
 
     The damping is taken as zero above the highest frequency of the data.

@@ -24,7 +24,7 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import MIRROR_XZ, frozen, turn_about_z
 from fowtio_model.reuse import cached_property
@@ -86,14 +86,14 @@ class HydroDatabase:
         If shapes or values are inconsistent.
     """
 
-    diameter: NDArray
-    radius: NDArray
-    draft: NDArray
-    inverse_depth: NDArray
-    scaled_frequency: NDArray
-    heading: NDArray
-    values: NDArray
-    infinite: NDArray
+    diameter: np.ndarray
+    radius: np.ndarray
+    draft: np.ndarray
+    inverse_depth: np.ndarray
+    scaled_frequency: np.ndarray
+    heading: np.ndarray
+    values: np.ndarray
+    infinite: np.ndarray
     density: float
     gravity: float
     stretch: float = 0.0
@@ -124,12 +124,12 @@ class HydroDatabase:
             )
 
     @cached_property
-    def tables(self) -> dict[tuple, NDArray]:
+    def tables(self) -> dict[tuple, np.ndarray]:
         """Spline coefficients by depth and headings, kept for the next request."""
         return {}
 
     @cached_property
-    def knots(self) -> NDArray:
+    def knots(self) -> np.ndarray:
         """Knots of the cubic splines along the scaled frequency."""
         return scipy.interpolate.make_interp_spline(
             self.scaled_frequency, np.zeros(len(self.scaled_frequency)), k=3
@@ -152,13 +152,13 @@ class HydroBatch:
         Per metre of wave amplitude.
     """
 
-    omega: NDArray
-    heading: NDArray
-    added_mass: NDArray
-    radiation_damping: NDArray
-    added_mass_zero: NDArray
-    added_mass_infinite: NDArray
-    excitation: NDArray
+    omega: np.ndarray
+    heading: np.ndarray
+    added_mass: np.ndarray
+    radiation_damping: np.ndarray
+    added_mass_zero: np.ndarray
+    added_mass_infinite: np.ndarray
+    excitation: np.ndarray
 
 
 def interpolate(
@@ -222,8 +222,8 @@ def interpolate(
 
 
 def scaled_frequency(
-    omega: NDArray, diameter: NDArray, radius: NDArray, stretch: float, gravity: float
-) -> NDArray:
+    omega: np.ndarray, diameter: np.ndarray, radius: np.ndarray, stretch: float, gravity: float
+) -> np.ndarray:
     """Return the scaled frequency s, at which the hulls of the family have similar coefficients.
 
     It solves ω √(radius / g) = s + stretch (diameter / radius - 0.47) s².
@@ -250,8 +250,8 @@ def scaled_frequency(
 
 
 def hull_frequency(
-    s: NDArray, diameter: NDArray, radius: NDArray, stretch: float, gravity: float
-) -> NDArray:
+    s: np.ndarray, diameter: np.ndarray, radius: np.ndarray, stretch: float, gravity: float
+) -> np.ndarray:
     """Return the angular frequencies of scaled frequencies, the inverse of `scaled_frequency`.
 
     Parameters
@@ -273,7 +273,7 @@ def hull_frequency(
     return (s + stretch * (diameter / radius - _MIDDLE_RATIO) * s**2) * np.sqrt(gravity / radius)
 
 
-def full_matrix(reduced: NDArray) -> NDArray:
+def full_matrix(reduced: np.ndarray) -> np.ndarray:
     """Return matrices (..., 6, 6) with three-fold symmetry from their five numbers (..., 5)."""
     out = np.zeros(reduced.shape[:-1] + (6, 6))
     for i, j, k, sign in _INDICES:
@@ -281,7 +281,7 @@ def full_matrix(reduced: NDArray) -> NDArray:
     return out
 
 
-def nonnegative_damping(damping: NDArray, length: NDArray) -> NDArray:
+def nonnegative_damping(damping: np.ndarray, length: np.ndarray) -> np.ndarray:
     """Return the nearest positive semi-definite damping matrices.
 
     Parameters
@@ -316,7 +316,7 @@ def nonnegative_damping(damping: NDArray, length: NDArray) -> NDArray:
     return passive
 
 
-def lagrange(nodes: NDArray, x: NDArray) -> NDArray:
+def lagrange(nodes: np.ndarray, x: np.ndarray) -> np.ndarray:
     """Return the Lagrange polynomials (points, nodes) of some nodes at the points x."""
     k = np.arange(len(nodes))
     factors = (x[:, None, None] - nodes) / (nodes[:, None] - nodes + np.eye(len(nodes)))
@@ -324,7 +324,7 @@ def lagrange(nodes: NDArray, x: NDArray) -> NDArray:
     return factors.prod(axis=2)
 
 
-def heading_map(nodes: NDArray, heading: NDArray) -> NDArray:
+def heading_map(nodes: np.ndarray, heading: np.ndarray) -> np.ndarray:
     """Return the matrix from the excitation at headings of 0 to 60 degrees to any headings.
 
     The hull's mirror and three-fold symmetry complete these nodes to the full circle, on which a
@@ -355,7 +355,7 @@ def heading_map(nodes: NDArray, heading: NDArray) -> NDArray:
     return matrix
 
 
-def _dirichlet(x: NDArray, count: int) -> NDArray:
+def _dirichlet(x: np.ndarray, count: int) -> np.ndarray:
     """Return the cardinal function of trigonometric interpolation on an even number of points."""
     angle = np.remainder(x + np.pi, 2 * np.pi) - np.pi
     at_node = np.abs(angle) < 1e-12
@@ -365,7 +365,7 @@ def _dirichlet(x: NDArray, count: int) -> NDArray:
 
 def _checked(
     database: HydroDatabase, designs: ArrayLike, omega: ArrayLike, heading: ArrayLike
-) -> tuple[NDArray, NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the arguments as arrays; raise ValueError for a hull outside the database."""
     designs = np.atleast_2d(np.asarray(designs, dtype=float))
     if designs.shape[1:] != (3,):
@@ -388,7 +388,7 @@ def _checked(
     )
 
 
-def _spline_table(database: HydroDatabase, depth: float, heading: NDArray) -> NDArray:
+def _spline_table(database: HydroDatabase, depth: float, heading: np.ndarray) -> np.ndarray:
     """Return the cached spline coefficients at one depth [m] and some headings [rad].
 
     They have the shape (grid hulls, frequencies, quantities): one spline in frequency for each
@@ -414,7 +414,7 @@ def _spline_table(database: HydroDatabase, depth: float, heading: NDArray) -> ND
     return table
 
 
-def _fit_splines(database: HydroDatabase, inverse_depth: float, heading: NDArray) -> NDArray:
+def _fit_splines(database: HydroDatabase, inverse_depth: float, heading: np.ndarray) -> np.ndarray:
     """Return the coefficients (grid hulls, frequencies, quantities) of splines in frequency.
 
     The database is first interpolated to one inverse depth [1/m] and some headings [rad]. The grid
@@ -438,26 +438,26 @@ def _fit_splines(database: HydroDatabase, inverse_depth: float, heading: NDArray
     return np.ascontiguousarray(np.moveaxis(spline.c, 0, 1))
 
 
-def _per_diameter_squared(database: HydroDatabase, values: NDArray) -> NDArray:
+def _per_diameter_squared(database: HydroDatabase, values: np.ndarray) -> np.ndarray:
     """Return values (diameters, radii, drafts, ...) over the diameter squared."""
     return values / database.diameter.reshape(-1, *[1] * (values.ndim - 1)) ** 2
 
 
-def _grid_weights(database: HydroDatabase, designs: NDArray) -> NDArray:
+def _grid_weights(database: HydroDatabase, designs: np.ndarray) -> np.ndarray:
     """Return the weights (hulls, grid hulls) of Lagrange interpolation in the three dimensions."""
     a, b, c = (lagrange(getattr(database, n), designs[:, k]) for k, n in enumerate(_DIMENSIONS))
     product = a[:, :, None, None] * b[:, None, :, None] * c[:, None, None, :]
     return product.reshape(len(designs), -1)
 
 
-def _of_hulls(weights: NDArray, table: NDArray) -> NDArray:
+def _of_hulls(weights: np.ndarray, table: np.ndarray) -> np.ndarray:
     """Interpolate a table (grid hulls, ...) with the weights (hulls, grid hulls)."""
     return (weights @ table.reshape(len(table), -1)).reshape(len(weights), *table.shape[1:])
 
 
 def _at_frequencies(
-    database: HydroDatabase, table: NDArray, designs: NDArray, omega: NDArray
-) -> NDArray:
+    database: HydroDatabase, table: np.ndarray, designs: np.ndarray, omega: np.ndarray
+) -> np.ndarray:
     """Evaluate the splines of each hull at frequencies [rad/s], holding their last values.
 
     `table` (hulls, coefficients, quantities) gives values (hulls, frequencies, quantities).
@@ -470,8 +470,12 @@ def _at_frequencies(
 
 
 def _with_decay(
-    database: HydroDatabase, values: NDArray, infinite: NDArray, designs: NDArray, omega: NDArray
-) -> tuple[NDArray, NDArray, NDArray]:
+    database: HydroDatabase,
+    values: np.ndarray,
+    infinite: np.ndarray,
+    designs: np.ndarray,
+    omega: np.ndarray,
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Split values (hulls, frequencies, quantities), and let them decay above the data.
 
     Returns

@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS, wrapped
 from fowtio_model.hydro.coefficients import HydroCoefficients, excitation_at, headings_cover
@@ -132,7 +131,7 @@ def coefficient_differences(
     return sorted(found, key=lambda difference: -round(abs(difference.largest), 5))
 
 
-def shared_frequencies(first: HydroCoefficients, second: HydroCoefficients) -> NDArray:
+def shared_frequencies(first: HydroCoefficients, second: HydroCoefficients) -> np.ndarray:
     """Return the frequencies [rad/s] of the coarser set within the range of both.
 
     Only the finer set is then interpolated, so that the grids cause the least difference.
@@ -143,7 +142,7 @@ def shared_frequencies(first: HydroCoefficients, second: HydroCoefficients) -> N
     return min((grid for grid in grids if len(grid)), key=len, default=np.zeros(0))
 
 
-def shared_headings(first: HydroCoefficients, second: HydroCoefficients) -> NDArray:
+def shared_headings(first: HydroCoefficients, second: HydroCoefficients) -> np.ndarray:
     """Return the headings [rad] that both sets have, or else those to which one can interpolate."""
     if first.heading is None or second.heading is None:
         return np.zeros(0)
@@ -157,12 +156,12 @@ def shared_headings(first: HydroCoefficients, second: HydroCoefficients) -> NDAr
     return min((grid for grid in grids if len(grid)), key=len, default=np.zeros(0))
 
 
-def _matches(headings: NDArray, others: NDArray) -> NDArray:
+def _matches(headings: np.ndarray, others: np.ndarray) -> np.ndarray:
     """Return which headings (m, n) [rad] are the same direction."""
     return np.abs(wrapped(headings[:, None] - others)) < _SAME_HEADING
 
 
-def _at_headings(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
+def _at_headings(hydro: HydroCoefficients, heading: np.ndarray) -> np.ndarray:
     """Return the excitation (headings, frequencies, 6), as tabulated if the data have them all."""
     assert hydro.heading is not None
     assert hydro.excitation is not None
@@ -174,7 +173,7 @@ def _at_headings(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
     return hydro.excitation[distance.argmin(axis=1)]
 
 
-def _at(omega: NDArray, grid: NDArray, values: NDArray) -> NDArray:
+def _at(omega: np.ndarray, grid: np.ndarray, values: np.ndarray) -> np.ndarray:
     """Return values (grid, ...) at frequencies [rad/s]: as tabulated, or else by a cubic spline."""
     nearest = np.abs(omega[:, None] - grid).argmin(axis=1)
     result = values[nearest]
@@ -190,7 +189,7 @@ def _length(hydro: HydroCoefficients) -> float:
     return float(np.cbrt(mass / hydro.density))
 
 
-def _size_of_kind(sizes: NDArray, lever: float) -> NDArray:
+def _size_of_kind(sizes: np.ndarray, lever: float) -> np.ndarray:
     """Return for each motion (6,) the largest size among the translations or the rotations.
 
     All rotations of a sphere are noise, so their size is at least the translations' times `lever`.
@@ -202,11 +201,11 @@ def _size_of_kind(sizes: NDArray, lever: float) -> NDArray:
 
 def _of_matrices(
     part: str,
-    values: NDArray,
-    reference: NDArray,
+    values: np.ndarray,
+    reference: np.ndarray,
     length: float,
     *,
-    omega: NDArray | None = None,
+    omega: np.ndarray | None = None,
     limit: str = "",
 ) -> Iterator[CoefficientDifference]:
     """Yield the differences of matrices (frequencies, 6, 6) for a hull of a `length` [m]."""
@@ -226,7 +225,7 @@ def _of_matrices(
 
 
 def _of_forces(
-    values: NDArray, reference: NDArray, length: float, omega: NDArray, heading: NDArray
+    values: np.ndarray, reference: np.ndarray, length: float, omega: np.ndarray, heading: np.ndarray
 ) -> Iterator[CoefficientDifference]:
     """Yield the differences of the excitation (frequencies, headings, 6)."""
     size = np.abs(reference).max(axis=(0, 1))
@@ -245,11 +244,11 @@ def _scale(size: float, size_in_either: float, floor: float) -> float:
 
 def _difference(
     coefficient: HydroEntry,
-    values: NDArray,
-    reference: NDArray,
+    values: np.ndarray,
+    reference: np.ndarray,
     scale: float,
-    omega: NDArray | None,
-    heading: NDArray | None = None,
+    omega: np.ndarray | None,
+    heading: np.ndarray | None = None,
 ) -> CoefficientDifference:
     """Return the difference of one coefficient, (frequencies,) or (frequencies, headings)."""
     is_force = heading is not None

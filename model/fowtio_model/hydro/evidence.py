@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 import numpy as np
 from numpy.polynomial.polynomial import polyfit
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import weight_stiffness
 from fowtio_model.environment.airy import wavenumber
@@ -36,12 +35,12 @@ class BuoyancyEstimate(NamedTuple):
 
     source: str
     heave: float
-    tilt: NDArray
+    tilt: np.ndarray
     error: float
-    flotation: NDArray
+    flotation: np.ndarray
 
     @property
-    def central_tilt(self) -> NDArray:
+    def central_tilt(self) -> np.ndarray:
         """The stiffness in roll and pitch (2,) about the centre of flotation [N m/rad]."""
         return self.tilt - self.heave * self.flotation[::-1] ** 2
 
@@ -59,8 +58,8 @@ class ReferenceMisfit(NamedTuple):
         Whether that point removes the difference in both roll and pitch.
     """
 
-    heights: NDArray
-    point: NDArray
+    heights: np.ndarray
+    point: np.ndarray
     is_explained: bool
 
 
@@ -70,7 +69,7 @@ def buoyancy_force(hydro: HydroCoefficients) -> float:
 
 
 def from_geometry(
-    hydro: HydroCoefficients, source: str, panels: NDArray, heave: float
+    hydro: HydroCoefficients, source: str, panels: np.ndarray, heave: float
 ) -> BuoyancyEstimate | None:
     """Estimate the hydrostatic stiffness from the panels (panels, 4, 3) of members or a mesh.
 
@@ -85,7 +84,7 @@ def from_geometry(
     return BuoyancyEstimate(source, diagonal[_HEAVE], diagonal[_TILT], error, _flotation(stiffness))
 
 
-def _flotation(stiffness: NDArray) -> NDArray:
+def _flotation(stiffness: np.ndarray) -> np.ndarray:
     """Return the centre of the waterplane (2,) [m] of a hydrostatic stiffness (6, 6)."""
     moments = np.array([-stiffness[_HEAVE, _PITCH], stiffness[_HEAVE, _ROLL]])
     return moments / stiffness[_HEAVE, _HEAVE] if stiffness[_HEAVE, _HEAVE] else np.zeros(2)
@@ -156,7 +155,7 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
     # Many runs are for deep water, whatever the depth of the site is.
     wavenumbers = wavenumber(omega, hydro.depth, hydro.gravity), omega**2 / hydro.gravity
 
-    def at_zero_frequency(values: NDArray) -> float:
+    def at_zero_frequency(values: np.ndarray) -> float:
         intercept, _ = polyfit(omega**2, values, deg=1)
         return float(intercept)
 
@@ -217,13 +216,13 @@ def depth_of_run(hydro: HydroCoefficients) -> float | None:
     return float(np.arctanh(omega**2 / (hydro.gravity * k)) / k)
 
 
-def weight_of(mass: NDArray, gravity: float) -> NDArray:
+def weight_of(mass: np.ndarray, gravity: float) -> np.ndarray:
     """Return the stiffness (6, 6) of the weight of a rigid body with a mass matrix (6, 6)."""
     first_moments = mass[[1, 2, 0], [5, 3, 4]]  # m x, m y, m z
     return weight_stiffness(mass=1.0, centre=first_moments, gravity=gravity)
 
 
-def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
+def rao_errors(hydro: HydroCoefficients) -> np.ndarray | None:
     """Return the relative error (6,) with which a file's coefficients reproduce the RAOs in it.
 
     The RAOs solve (-ω² (M + A) + iω B + C) x = X with the file's own coefficients. The result is
@@ -260,7 +259,7 @@ def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
     return _relative_rao_error(raos, printed.raos, hydro.length_scale)
 
 
-def _relative_rao_error(raos: NDArray, reference: NDArray, length: float) -> NDArray:
+def _relative_rao_error(raos: np.ndarray, reference: np.ndarray, length: float) -> np.ndarray:
     """Return Σ |raos - reference| / Σ |reference| (6,) of RAOs (headings, frequencies, 6).
 
     A `length` [m] makes the rotations comparable with the translations.

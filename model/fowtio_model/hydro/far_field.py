@@ -6,7 +6,7 @@ Theory: docs/theory/floater.md#boundary-element-method
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import MIRROR_XZ, turn_about_z
 from fowtio_model.environment.airy import group_velocity, wavenumber
@@ -26,7 +26,7 @@ SYMMETRIES = {
 """Sector of headings [rad] that determines all others, and the images that fill the circle."""
 
 
-def sector_headings(symmetry: str, step: float) -> NDArray:
+def sector_headings(symmetry: str, step: float) -> np.ndarray:
     """Return headings that divide the sector of a symmetry into equal steps.
 
     Parameters
@@ -47,7 +47,7 @@ def sector_headings(symmetry: str, step: float) -> NDArray:
 
 def far_field_damping(
     force: ArrayLike, symmetry: str, omega: float, *, depth: float, density: float, gravity: float
-) -> NDArray:
+) -> np.ndarray:
     """Return the radiation damping from the excitation of waves from all directions.
 
     B = k / (8 pi rho g c_g) times the integral of X X^H over the heading. The result is positive
@@ -92,16 +92,16 @@ def far_field_damping(
 
 
 def far_field_drift(
-    kochin: NDArray,
-    direction: NDArray,
-    velocity: NDArray,
-    heading: NDArray,
+    kochin: np.ndarray,
+    direction: np.ndarray,
+    velocity: np.ndarray,
+    heading: np.ndarray,
     omega: float,
     *,
     depth: float,
     density: float,
     gravity: float,
-) -> NDArray:
+) -> np.ndarray:
     """Return the mean drift force in surge and sway per amplitude squared.
 
     In surge it is F = ρ g k² / (16 π ω c_g) ∫ |H(θ)|² (cos β - cos θ) dθ, with the wavenumber k and

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import MIRROR_XZ, turn_about_z
 from fowtio_model.hydro.scales import largest_of_kind
@@ -22,7 +22,7 @@ _SYMMETRIC = 2e-3  # of the largest force or moment, for a mesh that is not quit
 _MAX_GAIN = 4.0  # sum of absolute weights, above which a spline oscillates between uneven headings
 
 
-def wave_phase(point: ArrayLike, heading: ArrayLike, wavenumber: NDArray) -> NDArray:
+def wave_phase(point: ArrayLike, heading: ArrayLike, wavenumber: np.ndarray) -> np.ndarray:
     """Return the elevation exp(-i k (x cos β + y sin β)) of unit waves at a point (x, y) [m].
 
     Headings β (...) [rad] and wavenumbers k [rad/m] give the shape (..., wavenumbers).
@@ -31,17 +31,17 @@ def wave_phase(point: ArrayLike, heading: ArrayLike, wavenumber: NDArray) -> NDA
     return np.exp(-1j * np.multiply.outer(x * np.cos(heading) + y * np.sin(heading), wavenumber))
 
 
-def is_full_turn(grid: NDArray) -> bool:
+def is_full_turn(grid: np.ndarray) -> bool:
     """Whether the gap that is left of a full turn is no wider than the widest step."""
     return len(grid) > 2 and grid[0] + 2 * np.pi - grid[-1] <= np.diff(grid).max() + _ROUNDED
 
 
-def within_headings(grid: NDArray, heading: NDArray) -> NDArray:
+def within_headings(grid: np.ndarray, heading: np.ndarray) -> np.ndarray:
     """Return whether headings (...) lie within a grid of headings (grid,) [rad]."""
     return (_into_turn(heading, grid[0]) <= grid[-1] + _SAME) | is_full_turn(grid)
 
 
-def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
+def at_heading(grid: np.ndarray, values: np.ndarray, heading: np.ndarray) -> np.ndarray:
     """Interpolate forces (grid, ..., 6) from a grid of headings to headings within it [rad]."""
     on_node = np.abs(_into_turn(heading, grid[0])[..., None] - grid) < _SAME
     if on_node.any(axis=-1).all():
@@ -51,7 +51,7 @@ def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
     return np.tensordot(weights, values, axes=1)
 
 
-def heading_error(grid: NDArray, values: NDArray, heading: float) -> NDArray:
+def heading_error(grid: np.ndarray, values: np.ndarray, heading: float) -> np.ndarray:
     """Return an estimate of the error (..., 6) of `at_heading`.
 
     It is the difference from an interpolation of lower order. It cannot reveal a harmonic whose
@@ -62,7 +62,7 @@ def heading_error(grid: NDArray, values: NDArray, heading: float) -> NDArray:
     return np.abs(np.tensordot(weights - lower_order_weights, values, 1))
 
 
-def completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
+def completed_by_symmetry(grid: np.ndarray, values: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return headings [rad] and forces (headings, ..., 6) with the mirror images of given ones.
 
     Waves along a plane of symmetry cause no load across it. If this holds for the first or the last
@@ -99,13 +99,13 @@ def completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDAr
     return grid, values
 
 
-def _each_direction_once(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
+def _each_direction_once(grid: np.ndarray, values: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return those headings [rad] and forces (headings, ..., 6) that lie in the first turn."""
     in_first_turn = grid < grid[0] + 2 * np.pi - _ROUNDED
     return grid[in_first_turn], values[in_first_turn]
 
 
-def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
+def _weights(grid: np.ndarray, heading: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the weights (..., grid) of the best interpolation to headings, and of a lower order.
 
     The weights multiply values at the headings of the `grid`. The difference between the two
@@ -127,7 +127,7 @@ def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
     return candidates[0], candidates[1]
 
 
-def _spline_weights(grid: NDArray, angle: NDArray, *, periodic: bool) -> list[NDArray]:
+def _spline_weights(grid: np.ndarray, angle: np.ndarray, *, periodic: bool) -> list[np.ndarray]:
     """Return the weights (..., grid) of splines at angles (...) [rad], by descending degree.
 
     Of the degrees 5, 3 and 1, those are left out that have too few nodes or oscillate between them.
@@ -155,6 +155,6 @@ def _spline_weights(grid: NDArray, angle: NDArray, *, periodic: bool) -> list[ND
     return candidates
 
 
-def _into_turn(angle: NDArray, start: float) -> NDArray:
+def _into_turn(angle: np.ndarray, start: float) -> np.ndarray:
     """Return angles shifted by whole turns into [start, start + 2 pi)."""
     return start + np.mod(angle - start + _SAME / 2, 2 * np.pi) - _SAME / 2

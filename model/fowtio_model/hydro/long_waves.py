@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.special import h2vp, j0
 
 from fowtio_model.conventions import point_motion
@@ -42,13 +42,13 @@ class HullFlow:
         surface without pressure.
     """
 
-    centre: NDArray
-    area: NDArray
-    lid: NDArray
-    open_surface: NDArray
+    centre: np.ndarray
+    area: np.ndarray
+    lid: np.ndarray
+    open_surface: np.ndarray
 
     @property
-    def motion(self) -> NDArray:
+    def motion(self) -> np.ndarray:
         """Volume flow (panels, 6) through the panels per unit velocity of each platform DOF."""
         return np.einsum("pk,pki->pi", self.area, point_motion(self.centre))
 
@@ -74,7 +74,7 @@ def hull_flow(panels: ArrayLike, sunk: ArrayLike | None = None) -> HullFlow:
     )
 
 
-def _potentials(panels: NDArray) -> tuple[NDArray, NDArray]:
+def _potentials(panels: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the potentials (panels, 6) under a rigid lid and under a surface without pressure.
 
     For a unit velocity of each DOF, they solve Green's identity D φ = -S ∂φ/∂n at the centres of
@@ -95,7 +95,7 @@ def _potentials(panels: NDArray) -> tuple[NDArray, NDArray]:
     )
 
 
-def still_added_mass(flow: HullFlow, density: float) -> tuple[NDArray, NDArray]:
+def still_added_mass(flow: HullFlow, density: float) -> tuple[np.ndarray, np.ndarray]:
     """Return the added mass (6, 6) at zero and infinite frequency for a water density [kg/m³]."""
     zero, infinite = (
         -density * potential.T @ flow.motion for potential in (flow.lid, flow.open_surface)
@@ -112,7 +112,7 @@ def wave_force(
     depth: float,
     density: float,
     gravity: float,
-) -> NDArray:
+) -> np.ndarray:
     """Return the wave excitation of a fixed hull, by Haskind's relation.
 
     X_j = -∫ (p n_j + ρ φ_j a·n) dS, where the undisturbed wave has the pressure p and the
@@ -164,7 +164,7 @@ def wave_force(
     return force
 
 
-def column_diffraction(ka: ArrayLike) -> NDArray:
+def column_diffraction(ka: ArrayLike) -> np.ndarray:
     """Return the factor by which diffraction changes the long-wave force on a round column.
 
     It is the force of MacCamy and Fuchs over the long-wave force. The latter is twice the force of
@@ -186,7 +186,7 @@ def column_diffraction(ka: ArrayLike) -> NDArray:
     return -2j / (np.pi * ka**2 * h2vp(1, ka) * j0(ka))
 
 
-def panel_radius(centre: NDArray, columns: Sequence[tuple[float, float, float]]) -> NDArray:
+def panel_radius(centre: np.ndarray, columns: Sequence[tuple[float, float, float]]) -> np.ndarray:
     """Return the radius of the nearest column for every panel.
 
     Parameters
@@ -206,12 +206,12 @@ def panel_radius(centre: NDArray, columns: Sequence[tuple[float, float, float]])
     return radius[np.argmin(distance, axis=1)]
 
 
-def _area(panels: NDArray) -> NDArray:
+def _area(panels: np.ndarray) -> np.ndarray:
     """Return the area vectors (panels, 3) [m²]."""
     return np.cross(panels[:, 2] - panels[:, 0], panels[:, 3] - panels[:, 1]) / 2
 
 
-def _influence(points: NDArray, panels: NDArray) -> tuple[NDArray, NDArray]:
+def _influence(points: np.ndarray, panels: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the source and dipole integrals (points, panels): ∫ 1/r dS and -∫ ∂(1/r)/∂n dS.
 
     r is the distance from one of the `points` (points, 3) [m]. A far panel counts as concentrated
@@ -235,7 +235,9 @@ def _influence(points: NDArray, panels: NDArray) -> tuple[NDArray, NDArray]:
     return source, dipole
 
 
-def _exact_influence(points: NDArray, panels: NDArray, normal: NDArray) -> tuple[NDArray, NDArray]:
+def _exact_influence(
+    points: np.ndarray, panels: np.ndarray, normal: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the source and dipole integrals (pairs,) for pairs of a point and a plane panel.
 
     The dipole integral is the solid angle Ω of the panel. For a point at the height h above it,
@@ -264,7 +266,7 @@ def _exact_influence(points: NDArray, panels: NDArray, normal: NDArray) -> tuple
     return edge_sum - height * np.abs(solid_angle), solid_angle
 
 
-def _solid_angle(corner: NDArray, r: NDArray) -> NDArray:
+def _solid_angle(corner: np.ndarray, r: np.ndarray) -> np.ndarray:
     """Return the signed solid angle Ω of triangles (triangles, 3, 3) seen from the origin.
 
     With the corners a, b and c at the distances `r` (triangles, 3),

@@ -32,7 +32,6 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import point_motion, skew
 from fowtio_model.environment.airy import (
@@ -77,19 +76,21 @@ class DriftMembers:
         Water depth [m], acceleration of gravity [m/s²] and water density [kg/m³].
     """
 
-    position: NDArray
-    volume: NDArray
-    added_mass: NDArray
-    radius: NDArray
-    surface_position: NDArray
-    surface_area: NDArray
-    surface_added_mass: NDArray
+    position: np.ndarray
+    volume: np.ndarray
+    added_mass: np.ndarray
+    radius: np.ndarray
+    surface_position: np.ndarray
+    surface_area: np.ndarray
+    surface_added_mass: np.ndarray
     depth: float
     gravity: float
     density: float
 
 
-def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: NDArray) -> NDArray:
+def member_drift(
+    members: DriftMembers, omega: np.ndarray, heading: float, motion: np.ndarray
+) -> np.ndarray:
     """Return the difference-frequency QTF of slender members.
 
     It omits the waves that they scatter, whose mean force is the `scattered_drift`.
@@ -127,7 +128,7 @@ def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: 
 @shared_results(_KEPT_HEADINGS)
 def _summed_terms(
     members: DriftMembers, frequencies: tuple[float, ...], heading: float
-) -> tuple[NDArray, NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return force and fluid momentum (causes, causes, 6), and the QTF of the bound waves."""
     omega = np.array(frequencies)
     force, momentum = _submerged_terms(members, omega, heading)
@@ -136,17 +137,17 @@ def _summed_terms(
     return force + waterline_force, momentum + waterline_momentum, bound_waves
 
 
-def _unit_motions(omega: NDArray) -> NDArray:
+def _unit_motions(omega: np.ndarray) -> np.ndarray:
     """Return the platform's displacement (causes, 6) per unit of each cause."""
     return np.eye(len(omega) + _MOTION_CAUSES, 6, k=-len(omega))
 
 
-def _due_to_waves(values: NDArray) -> NDArray:
+def _due_to_waves(values: np.ndarray) -> np.ndarray:
     """Extend values (frequencies, ...) that only the incident waves cause to (causes, ...)."""
     return np.concatenate([values, np.zeros((_MOTION_CAUSES, *values.shape[1:]))])
 
 
-def _rate(values: NDArray, omega: NDArray) -> NDArray:
+def _rate(values: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return the time derivative (causes, ...) of a quantity that does not depend on acceleration.
 
     What is proportional to the platform's displacement becomes so to its velocity, and so on.
@@ -155,7 +156,7 @@ def _rate(values: NDArray, omega: NDArray) -> NDArray:
     return np.concatenate([(1j * omega * of_waves.T).T, np.roll(of_motions, 6, axis=0)])
 
 
-def _product_qtf(left: NDArray, right: NDArray) -> NDArray:
+def _product_qtf(left: np.ndarray, right: np.ndarray) -> np.ndarray:
     """Return the difference-frequency QTF of a sum of products of first-order quantities.
 
     T(ω, ω') = Σ (a(ω) b*(ω') + a*(ω') b(ω)) / 4, where a is `left` (causes, outputs, terms)
@@ -166,8 +167,8 @@ def _product_qtf(left: NDArray, right: NDArray) -> NDArray:
 
 
 def _incident_flow(
-    members: DriftMembers, position: NDArray, omega: NDArray, heading: float
-) -> tuple[NDArray, NDArray, NDArray]:
+    members: DriftMembers, position: np.ndarray, omega: np.ndarray, heading: float
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the flow of Airy waves of unit amplitude at positions (points, 3) [m].
 
     Returns
@@ -194,8 +195,8 @@ def _incident_flow(
 
 
 def _submerged_terms(
-    members: DriftMembers, omega: NDArray, heading: float
-) -> tuple[NDArray, NDArray]:
+    members: DriftMembers, omega: np.ndarray, heading: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the QTFs (causes, causes, 6) of force and fluid momentum below still water.
 
     An element of volume V and added mass m has the displacement x, the rotation θ, and the velocity
@@ -218,12 +219,12 @@ def _submerged_terms(
     displaced_mass = (members.density * members.volume)[:, None]
     added_momentum = np.einsum("sab,nsb->nsa", members.added_mass, relative_velocity)
 
-    def product(matrix: NDArray, vector: NDArray) -> NDArray:
+    def product(matrix: np.ndarray, vector: np.ndarray) -> np.ndarray:
         """Return the platform's QTF of the forces matrix · vector at the elements."""
         on_platform = np.einsum("sad,nsab->ndsb", per_dof, matrix, optimize=True)
         return _product_qtf(on_platform.reshape(count, 6, -1), vector.reshape(count, -1))
 
-    def cross_moment(left: NDArray, right: NDArray) -> NDArray:
+    def cross_moment(left: np.ndarray, right: np.ndarray) -> np.ndarray:
         """Return the platform's QTF of the pure moments left × right at the elements."""
         cross_matrix = np.moveaxis(skew(left), 2, 1).reshape(count, 3, -1)
         moment = _product_qtf(cross_matrix, right.reshape(count, -1))
@@ -249,8 +250,8 @@ def _submerged_terms(
 
 
 def _waterline_terms(
-    members: DriftMembers, omega: NDArray, heading: float
-) -> tuple[NDArray, NDArray]:
+    members: DriftMembers, omega: np.ndarray, heading: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the QTFs (causes, causes, 6) of force and fluid momentum at the waterlines.
 
     A member of waterplane area A and added mass m' per metre has the displacement x, and the
@@ -269,11 +270,11 @@ def _waterline_terms(
     added_momentum = np.einsum("sab,nsb->nsa", members.surface_added_mass, relative_velocity)
     rho_area = members.density * members.surface_area
 
-    def times_immersion(vector: NDArray) -> NDArray:
+    def times_immersion(vector: np.ndarray) -> np.ndarray:
         """Return the platform's QTF of a vector (causes, waterlines, 3) times ζ."""
         return _product_qtf(np.einsum("sad,nsa->nds", per_dof, vector, optimize=True), immersion)
 
-    def upward(left: NDArray, right: NDArray) -> NDArray:
+    def upward(left: np.ndarray, right: np.ndarray) -> np.ndarray:
         """Return the platform's QTF of upward forces left · right (causes, waterlines)."""
         return _product_qtf(np.einsum("sd,ns->nds", per_dof[:, _Z], left), right)
 
@@ -289,7 +290,7 @@ def _waterline_terms(
     return force, times_immersion(added_momentum)
 
 
-def _bound_wave_qtf(members: DriftMembers, omega: NDArray, heading: float) -> NDArray:
+def _bound_wave_qtf(members: DriftMembers, omega: np.ndarray, heading: float) -> np.ndarray:
     """Return the QTF (frequencies, frequencies, 6) of the long waves bound to the wave groups.
 
     Two waves bind one of the frequency ω - ω' and the wavenumber k - k' (Longuet-Higgins and
@@ -312,7 +313,7 @@ def _bound_wave_qtf(members: DriftMembers, omega: NDArray, heading: float) -> ND
     return (d_dt * potential)[..., None] * force
 
 
-def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray:
+def long_wave_potential(omega: np.ndarray, depth: float, gravity: float) -> np.ndarray:
     """Return the QTF (frequencies, frequencies) of the second-order potential φ₂ at z = 0 [1/s].
 
     At the differences of the frequencies `omega` [rad/s], it solves the free-surface condition
@@ -327,7 +328,7 @@ def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray
     delta_omega = np.subtract.outer(omega, omega)
     delta_k = np.abs(np.subtract.outer(k, k))
 
-    def product(one: NDArray, other: NDArray) -> NDArray:
+    def product(one: np.ndarray, other: np.ndarray) -> np.ndarray:
         """Return the QTF of the product of two first-order quantities (frequencies,)."""
         return _product_qtf(one[:, None, None], other[:, None])[..., 0]
 
@@ -345,7 +346,7 @@ def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray
     return np.where(diagonal, 0.0, forcing / np.where(diagonal, 1.0, operator))
 
 
-def _long_wave_force(members: DriftMembers, k: NDArray, heading: float) -> NDArray:
+def _long_wave_force(members: DriftMembers, k: np.ndarray, heading: float) -> np.ndarray:
     """Return the force (wavenumbers, 6) of waves per ∂φ/∂t of their potential at the origin.
 
     The waves have the wavenumbers k [rad/m]. An element of volume V and added mass m gets the
@@ -367,8 +368,8 @@ def _long_wave_force(members: DriftMembers, k: NDArray, heading: float) -> NDArr
 
 
 def _unit_potential(
-    position: NDArray, k: NDArray, heading: float, depth: float
-) -> tuple[NDArray, NDArray]:
+    position: np.ndarray, k: np.ndarray, heading: float, depth: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the wave potential φ (wavenumbers, points) and its gradient (wavenumbers, points, 3).
 
     φ = exp(-i k s) cosh k(z + h) / cosh kh in the finite depth h, where s is the distance of a
@@ -387,8 +388,8 @@ def _unit_potential(
 
 
 def scattered_drift(
-    members: DriftMembers, omega: NDArray, heading: float, motion: NDArray
-) -> NDArray:
+    members: DriftMembers, omega: np.ndarray, heading: float, motion: np.ndarray
+) -> np.ndarray:
     """Return the mean drift force of the waves that upright members diffract and radiate.
 
     Each strip scatters its share of the waves of a moving vertical cylinder that reaches the
@@ -426,7 +427,7 @@ def scattered_drift(
 @shared_results(_KEPT_HEADINGS)
 def _kochin_functions(
     members: DriftMembers, frequencies: tuple[float, ...], heading: float
-) -> NDArray:
+) -> np.ndarray:
     """Return those (frequencies, directions, 7) of six unit velocities and of the incident wave."""
     omega = np.array(frequencies)
     upright = members.radius > 0
@@ -459,7 +460,7 @@ def _kochin_functions(
     return np.concatenate([of_motions, of_wave[..., None]], axis=-1)
 
 
-def _cylinder_far_field(ka: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
+def _cylinder_far_field(ka: np.ndarray, angle: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the far-field amplitudes of vertical cylinders (MacCamy and Fuchs 1954).
 
     `ka` (frequencies, strips) is the wavenumber times the radius, and `angle` θ (directions,) is

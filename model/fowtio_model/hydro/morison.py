@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze, point_motion
 from fowtio_model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
@@ -47,17 +47,17 @@ class InertiaElements:
         Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
     """
 
-    position: NDArray
-    added_mass: NDArray
-    inertia: NDArray
-    pressure_area: NDArray
+    position: np.ndarray
+    added_mass: np.ndarray
+    inertia: np.ndarray
+    pressure_area: np.ndarray
     names: tuple[str, ...]
     volume: float
-    centre: NDArray
-    stiffness: NDArray
-    diffracting: NDArray | None = None
-    diffraction_radius: float | NDArray = 0.0
-    column_radius: float | NDArray = 0.0
+    centre: np.ndarray
+    stiffness: np.ndarray
+    diffracting: np.ndarray | None = None
+    diffraction_radius: float | np.ndarray = 0.0
+    column_radius: float | np.ndarray = 0.0
     doppler: tuple[float, ...] = ()
 
     def __post_init__(self) -> None:
@@ -73,7 +73,7 @@ class InertiaElements:
         )
 
 
-def added_mass_of(elements: InertiaElements) -> NDArray:
+def added_mass_of(elements: InertiaElements) -> np.ndarray:
     """Return the added mass (6, 6) of all elements about the origin.
 
     Source: Morison et al. (1950).
@@ -86,12 +86,12 @@ def wave_force_on(
     elements: InertiaElements,
     omega: ArrayLike,
     heading: ArrayLike,
-    motion: NDArray | None = None,
+    motion: np.ndarray | None = None,
     *,
     density: float,
     gravity: float,
     depth: float,
-) -> NDArray:
+) -> np.ndarray:
     """Return Morison's inertia force and the pressure force on all elements, about the origin.
 
     Source: Morison et al. (1950).
@@ -160,7 +160,7 @@ def with_diffraction(elements: InertiaElements) -> InertiaElements:
     )
 
 
-def diffraction_coefficient(ka: NDArray) -> NDArray:
+def diffraction_coefficient(ka: np.ndarray) -> np.ndarray:
     """Return the inertia coefficient of a cylinder of radius a at wavenumbers k; 2 in long waves.
 
     The phase lag of the force is omitted, as in OpenFAST.

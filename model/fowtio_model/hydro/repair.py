@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.hydro.coefficients import Note
@@ -39,7 +38,7 @@ class Tables:
     """
 
     def __init__(
-        self, omega: NDArray, added_mass: NDArray, damping: NDArray, excitation: NDArray
+        self, omega: np.ndarray, added_mass: np.ndarray, damping: np.ndarray, excitation: np.ndarray
     ) -> None:
         self.omega = omega
         self.added_mass = added_mass
@@ -48,7 +47,7 @@ class Tables:
         self.notes: list[Note] = []
 
     @property
-    def by_name(self) -> dict[str, NDArray]:
+    def by_name(self) -> dict[str, np.ndarray]:
         """The three tables, by their names in messages."""
         names = ("added mass", "radiation damping", "excitation")
         return dict(zip(names, (self.added_mass, self.damping, self.excitation), strict=True))
@@ -77,7 +76,7 @@ def repair(tables: Tables, *, outliers: bool = True) -> None:
             _repair_spikes(tables)
 
 
-def magnitude(values: NDArray) -> NDArray:
+def magnitude(values: np.ndarray) -> np.ndarray:
     """Return the largest modulus (dofs,) of values (frequencies, dofs) without single spikes.
 
     It has a floor, so that the numerical noise of a motion without forces is negligible.
@@ -86,11 +85,11 @@ def magnitude(values: NDArray) -> NDArray:
     return np.maximum(size, _NEGLIGIBLE * largest_of_kind(size) + 1e-100)
 
 
-def _diagonal(matrices: NDArray) -> NDArray:
+def _diagonal(matrices: np.ndarray) -> np.ndarray:
     return np.einsum("nii->ni", matrices)
 
 
-def _nan_fraction(tables: Tables) -> NDArray:
+def _nan_fraction(tables: Tables) -> np.ndarray:
     """Return the largest fraction (frequencies,) of a table that is marked at each frequency."""
     return np.max([np.isnan(v).mean(axis=(1, 2)) for v in tables.by_name.values() if v.size], 0)
 
@@ -100,11 +99,11 @@ def _listing(items: list[str]) -> str:
     return ", ".join(items[:_LISTED]) + more
 
 
-def _dof_names(chosen: NDArray) -> str:
+def _dof_names(chosen: np.ndarray) -> str:
     return ", ".join(dict.fromkeys(PLATFORM_DOFS[k % 6] for k in np.flatnonzero(chosen)))
 
 
-def _entries(chosen: NDArray) -> str:
+def _entries(chosen: np.ndarray) -> str:
     return _listing([f"({i + 1},{j + 1})" for i, j in np.argwhere(chosen)])
 
 
@@ -124,7 +123,7 @@ def _nan_entries(tables: Tables) -> str:
     return "; ".join(parts)
 
 
-def _note(tables: Tables, at: NDArray, text: str) -> None:
+def _note(tables: Tables, at: np.ndarray, text: str) -> None:
     """Add a note on the frequencies of a mask (frequencies,), if there are any."""
     if len(omega := tables.omega[at]):
         period = f" (period {2 * np.pi / omega[0]:.4g} s)" if len(omega) == 1 else ""
@@ -192,7 +191,7 @@ def _repair_negative_damping(tables: Tables) -> None:
 def _repair_asymmetry(tables: Tables) -> None:
     """Replace an entry by its transpose if the two disagree at one frequency only."""
 
-    def mean_of_neighbours(matrices: NDArray) -> NDArray:
+    def mean_of_neighbours(matrices: np.ndarray) -> np.ndarray:
         padded = np.pad(matrices, [(1, 1), (0, 0), (0, 0)], mode="reflect")
         return (padded[2:] + padded[:-2]) / 2
 
@@ -212,14 +211,14 @@ def _repair_asymmetry(tables: Tables) -> None:
         _note(tables, wrong.any(axis=(1, 2)), f"{text} of the transposed entry")
 
 
-def _neighbours(count: int, side: int) -> NDArray:
+def _neighbours(count: int, side: int) -> np.ndarray:
     """Return the 2 * side indices nearest to each of `count` indices, without itself."""
     itself = np.arange(count)[:, None]
     window = np.clip(itself - side, 0, count - 2 * side - 1) + np.arange(2 * side)
     return window + (window >= itself)
 
 
-def _departure(omega: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
+def _departure(omega: np.ndarray, values: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Measure how far values (frequencies, rows, columns) depart from a smooth curve.
 
     Returns
@@ -231,7 +230,7 @@ def _departure(omega: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
     """
     x = omega[:, None, None]
 
-    def curvature(a: NDArray, b: NDArray, c: NDArray) -> NDArray:
+    def curvature(a: np.ndarray, b: np.ndarray, c: np.ndarray) -> np.ndarray:
         """Return the modulus of the second divided difference at three arrays of indices."""
         first_slope = (values[b] - values[a]) / (x[b] - x[a])
         second_slope = (values[c] - values[b]) / (x[c] - x[b])
@@ -281,7 +280,7 @@ def _repair_spikes(tables: Tables) -> None:
     _fill_nans(tables, f"values form a spike that is not a resonance ({_nan_entries(tables)})")
 
 
-def _variation_over_frequencies(values: NDArray) -> NDArray:
+def _variation_over_frequencies(values: np.ndarray) -> np.ndarray:
     """Return how far (dofs,) values (frequencies, dofs) depart from their median real part.
 
     Single spikes are ignored. A part of the values' size is added as a floor for constant ones.
@@ -289,7 +288,7 @@ def _variation_over_frequencies(values: NDArray) -> NDArray:
     return magnitude(values - np.median(values.real, axis=0)) + 0.05 * magnitude(values)
 
 
-def _excitation_spikes(omega: NDArray, force: NDArray, threshold: NDArray) -> NDArray:
+def _excitation_spikes(omega: np.ndarray, force: np.ndarray, threshold: np.ndarray) -> np.ndarray:
     """Return a mask of the spikes in the excitation `force` (frequencies, headings, dofs).
 
     A spike departs from the line through its neighbours by more than `threshold` times the largest
@@ -301,7 +300,7 @@ def _excitation_spikes(omega: NDArray, force: NDArray, threshold: NDArray) -> ND
     return high & isolated
 
 
-def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int) -> bool:
+def _is_resonance(omega: np.ndarray, complex_mass: np.ndarray, force: np.ndarray, k: int) -> bool:
     """Return whether a spike at `omega[k]` in one DOF is a physical resonance rather than an error.
 
     `complex_mass` (frequencies,) is A - i B / ω, with that DOF's added mass A and damping B.
@@ -314,7 +313,7 @@ def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int)
     return _is_haskind_peak(damping, force, k) or _has_flanks_of_pole(omega, complex_mass, k)
 
 
-def _is_haskind_peak(damping: NDArray, force: NDArray, k: int) -> bool:
+def _is_haskind_peak(damping: np.ndarray, force: np.ndarray, k: int) -> bool:
     """Return whether the damping (frequencies,) has a peak at index k that the excitation confirms.
 
     By Haskind's relation, the damping and the squared excitation `force` (frequencies, headings)
@@ -330,7 +329,7 @@ def _is_haskind_peak(damping: NDArray, force: NDArray, k: int) -> bool:
     return bool(is_peak and actual / 1.5 < implied < 1.5 * actual)
 
 
-def _has_flanks_of_pole(omega: NDArray, complex_mass: NDArray, k: int) -> bool:
+def _has_flanks_of_pole(omega: np.ndarray, complex_mass: np.ndarray, k: int) -> bool:
     """Return whether the added mass A varies as r / (ω₀ - ω) with r > 0 around ω₀ = `omega[k]`.
 
     `complex_mass` (frequencies,) is A - i B / ω. At six neighbours of ω₀, this pole plus a parabola

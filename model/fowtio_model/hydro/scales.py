@@ -5,9 +5,9 @@ Theory: docs/reference/formats.md#hydrodynamic-coefficients
 
 from __future__ import annotations
 
-from numpy.typing import NDArray
+import numpy as np
 
 
-def largest_of_kind(sizes: NDArray) -> NDArray:
+def largest_of_kind(sizes: np.ndarray) -> np.ndarray:
     """Return for each motion (6,) the largest size of the three translations or rotations."""
     return sizes.reshape(-1, 3).max(axis=1).repeat(3)

@@ -12,7 +12,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.special import erf, softmax
 
 from fowtio_model.conventions import even_angles, unit_vector
@@ -44,8 +43,8 @@ class Contemporaneous:
     """
 
     names: tuple[str, ...]
-    values: NDArray
-    slope: NDArray
+    values: np.ndarray
+    slope: np.ndarray
 
     def at(self, name: str, side: int, level: float) -> dict[str, float]:
         """Return all channels when one of them has a level near or beyond its extreme.
@@ -78,7 +77,7 @@ class Contemporaneous:
         return replace(self, values=values)
 
 
-def channel_covariance(outputs: LinearOutputs, response: Response) -> NDArray:
+def channel_covariance(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the covariance (channels, channels) of channels in the response to one load case."""
     weights = integration_weights(response.excitation.omega)
     transfer = channel_transfer(outputs, response)
@@ -97,7 +96,7 @@ def channel_covariance(outputs: LinearOutputs, response: Response) -> NDArray:
 
 
 def expected_contemporaneous(
-    statistics: Statistics, covariance: NDArray, periodic: Harmonics | None = None
+    statistics: Statistics, covariance: np.ndarray, periodic: Harmonics | None = None
 ) -> Contemporaneous:
     """Return the expected values of all channels at the expected extremes of each.
 
@@ -152,7 +151,7 @@ def expected_contemporaneous(
     return Contemporaneous(names=names, values=_within(values, levels), slope=slope)
 
 
-def _negligible_variance(statistics: Statistics) -> NDArray:
+def _negligible_variance(statistics: Statistics) -> np.ndarray:
     """Return the variance (channels,) up to which each channel counts as being at rest."""
     same_unit = np.equal.outer(statistics.units, statistics.units)
     largest_std = (statistics.std * same_unit).max(axis=-1)
@@ -160,8 +159,8 @@ def _negligible_variance(statistics: Statistics) -> NDArray:
 
 
 def _conditional_means(
-    mean: NDArray, cross: NDArray, variance: NDArray, deviation: NDArray
-) -> NDArray:
+    mean: np.ndarray, cross: np.ndarray, variance: np.ndarray, deviation: np.ndarray
+) -> np.ndarray:
     """Return the expected channels y (2, extremes, channels) while loads x are at their extremes.
 
     At each azimuth of the rotor, E[y | x] = μ_y + cov(x, y) / var(x) (x - μ_x). The azimuths are
@@ -182,7 +181,7 @@ def _conditional_means(
     return (probability[..., None] * conditional).sum(axis=1)
 
 
-def _expected_magnitude(mean: NDArray, covariance: NDArray) -> NDArray:
+def _expected_magnitude(mean: np.ndarray, covariance: np.ndarray) -> np.ndarray:
     """Return E|v| of Gaussian vectors in a plane, with means (..., 2) and covariances (..., 2, 2).
 
     |v| is π/2 times the average of |n · v| over all directions n. Each n · v is Gaussian, so the
@@ -196,14 +195,14 @@ def _expected_magnitude(mean: NDArray, covariance: NDArray) -> NDArray:
     return np.pi / 2 * folded.mean(axis=-1)
 
 
-def _likeliest_direction(mean: NDArray, covariance: NDArray, magnitude: float) -> NDArray:
+def _likeliest_direction(mean: np.ndarray, covariance: np.ndarray, magnitude: float) -> np.ndarray:
     """Return the direction (2,) in which a Gaussian vector needs the fewest σ for a magnitude."""
     directions = unit_vector(even_angles(_DIRECTIONS))
     variance = np.maximum((directions @ covariance * directions).sum(axis=1), _TINY)
     return directions[np.argmin((magnitude - directions @ mean) / np.sqrt(variance))]
 
 
-def at_extremes(records: Sequence[Mapping[str, NDArray]], names: Sequence[str]) -> NDArray:
+def at_extremes(records: Sequence[Mapping[str, np.ndarray]], names: Sequence[str]) -> np.ndarray:
     """Return the values of all named channels and resultants at the extremes of each.
 
     A record holds the time series of the channels. Element [record, side, i, j] of the result is
@@ -217,7 +216,7 @@ def at_extremes(records: Sequence[Mapping[str, NDArray]], names: Sequence[str]) 
 
 
 def sampled_contemporaneous(
-    samples: NDArray, names: Sequence[str], most_severe: int
+    samples: np.ndarray, names: Sequence[str], most_severe: int
 ) -> Contemporaneous:
     """Return the contemporaneous loads of several records, whose `samples` are from `at_extremes`.
 
@@ -236,7 +235,7 @@ def sampled_contemporaneous(
     )
 
 
-def _within(values: NDArray, levels: NDArray) -> NDArray:
+def _within(values: np.ndarray, levels: np.ndarray) -> np.ndarray:
     """Clip `Contemporaneous.values` to the extremes (2, channels); put these on the diagonal."""
     values = np.clip(values, levels[MINIMUM], levels[MAXIMUM])
     diagonal = np.arange(levels.shape[1])
@@ -244,7 +243,7 @@ def _within(values: NDArray, levels: NDArray) -> NDArray:
     return values
 
 
-def _series(record: Mapping[str, NDArray], name: str) -> NDArray:
+def _series(record: Mapping[str, np.ndarray], name: str) -> np.ndarray:
     if not components(name):
         return record[name]
     x, y = (record.get(component, 0.0) for component in components(name))

@@ -8,7 +8,6 @@ from dataclasses import replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.loads.fatigue import damage_equivalent_load, range_distribution
@@ -26,7 +25,7 @@ _ORDERS = np.array([0, 1, 2, 4])  # of the spectral moments
 
 
 def counted_statistics(
-    linear: Statistics, series: Mapping[str, NDArray], step: float
+    linear: Statistics, series: Mapping[str, np.ndarray], step: float
 ) -> Statistics:
     """Return the statistics of the channels and resultants of `linear` in independent records.
 
@@ -51,7 +50,7 @@ def counted_statistics(
     return join(parts)
 
 
-def expected_largest(maxima: NDArray, count: float) -> float:
+def expected_largest(maxima: np.ndarray, count: float) -> float:
     """Return the expected largest of `count` independent maxima, given a sample (n,) of them.
 
     It is the mean over all ways to choose them from the sample, and so needs no distribution and
@@ -73,7 +72,7 @@ def expected_largest(maxima: NDArray, count: float) -> float:
     return chosen(most) + scale * np.log(count / most)
 
 
-def _cross_moments(records: NDArray, step: float) -> NDArray:
+def _cross_moments(records: np.ndarray, step: float) -> np.ndarray:
     """Return the cross-spectral moments (4, k, k) in Hz of records (records, times, k)."""
     amplitudes = fourier.amplitudes(records - records.mean(axis=(0, 1)), axis=1)
     hertz = np.fft.rfftfreq(records.shape[1], step)
@@ -83,7 +82,7 @@ def _cross_moments(records: NDArray, step: float) -> NDArray:
     return np.tensordot(weights, products, 1)
 
 
-def _of_channel(linear: Statistics, records: NDArray, step: float) -> Statistics:
+def _of_channel(linear: Statistics, records: np.ndarray, step: float) -> Statistics:
     """Return the statistics of one channel in its records (records, times)."""
     exponent = linear.exponent.item()
     overall_mean = records.mean()
@@ -94,7 +93,7 @@ def _of_channel(linear: Statistics, records: NDArray, step: float) -> Statistics
     highest, lowest = blocks.max(axis=-1), blocks.min(axis=-1)
     block_count = linear.duration / (blocks.shape[-1] * step)
 
-    def estimates(used: NDArray) -> NDArray:
+    def estimates(used: np.ndarray) -> np.ndarray:
         """Return the `ESTIMATES` from the records of a mask, about the overall mean."""
         mean = means[used].mean()
         std = np.sqrt(max(squares[used].mean() - mean**2, 0.0))
@@ -129,7 +128,7 @@ def _of_channel(linear: Statistics, records: NDArray, step: float) -> Statistics
     )
 
 
-def _of_resultant(linear: Statistics, vector: NDArray, step: float) -> Statistics:
+def _of_resultant(linear: Statistics, vector: np.ndarray, step: float) -> Statistics:
     """Return the statistics of one resultant in its records (records, times, 2)."""
     (name,) = linear.names
     cross = _cross_moments(vector, step)
@@ -156,6 +155,6 @@ def _of_resultant(linear: Statistics, vector: NDArray, step: float) -> Statistic
     )
 
 
-def _ratio(value: NDArray | float, reference: NDArray) -> NDArray:
+def _ratio(value: np.ndarray | float, reference: np.ndarray) -> np.ndarray:
     """Return a value over a reference, or 1 where that is zero."""
     return np.divide(value, reference, out=np.ones(reference.shape), where=reference > 0)

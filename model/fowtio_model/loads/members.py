@@ -17,7 +17,6 @@ from typing import Any
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.dofs import PLATFORM, reindex
 from fowtio_model.dynamics.excitation import Excitation, calm
@@ -56,7 +55,7 @@ class MemberLoads:
         mean: MeanPosition,
         loads: Sequence[SectionLoad],
         drag: str,
-        channels: tuple[list[str], list[str], NDArray] | None = None,
+        channels: tuple[list[str], list[str], np.ndarray] | None = None,
     ) -> None:
         """Prepare the matrices (channels, fields) that turn generalised forces into section loads.
 
@@ -101,7 +100,7 @@ class MemberLoads:
                 quadratic_motion=np.zeros((speed_count, len(body.dofs))),
             )
             self.drags[DragCoefficients(morison).name] = on_members
-        self._in_waves: tuple[bytes, NDArray] | None = None
+        self._in_waves: tuple[bytes, np.ndarray] | None = None
 
     def outputs(self) -> LinearOutputs:
         """Return the section loads as channels that are linear in the motion of the hull.
@@ -147,7 +146,7 @@ class MemberLoads:
         waves = calm(grid.omega, grid.heading.tolist()).batched()
         is_batch = response.offset.ndim > 1
 
-        def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
+        def dynamic(channels: np.ndarray, omega: np.ndarray) -> np.ndarray:
             """Return the loads (..., channels, motions + headings, frequencies) of the water.
 
             `channels` are the indices of the wanted channels, and omega [rad/s] lies on the grid.
@@ -172,8 +171,13 @@ class MemberLoads:
         return self._added(self.motion_dofs, dynamic=dynamic)
 
     def _drag(
-        self, name: str, coefficients: NDArray, waves: Excitation, channels: NDArray, at: NDArray
-    ) -> NDArray:
+        self,
+        name: str,
+        coefficients: np.ndarray,
+        waves: Excitation,
+        channels: np.ndarray,
+        at: np.ndarray,
+    ) -> np.ndarray:
         """Return the loads of one drag force with its converged coefficients (cases, ...).
 
         The result (cases, frequencies, channels, motions + headings) is per unit of each motion and
@@ -200,7 +204,7 @@ class MemberLoads:
             loads[..., motions:] = to_channels @ terms.excitation[:, at]
         return loads
 
-    def _potential(self, waves: Excitation) -> NDArray:
+    def _potential(self, waves: Excitation) -> np.ndarray:
         """Return the radiation and wave loads (fields, motions + headings, frequencies).
 
         Each load is the work on a displacement field of the hull: a rigid-body motion, an elastic
@@ -221,7 +225,7 @@ class MemberLoads:
         return self._in_waves[1]
 
     @cached_property
-    def _per_tension(self) -> NDArray:
+    def _per_tension(self) -> np.ndarray:
         """The loads (channels, lines) per unit tension of the lines, in their mean directions."""
         state, mooring = self.mean.mooring, self.system.mooring
         assert state is not None
@@ -249,7 +253,7 @@ class MemberLoads:
         offset = reindex(response.offset, response.dofs, tensions.dofs)
         tangent = state.fairlead_tension + offset @ state.tension_gradient.T
 
-        def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
+        def dynamic(channels: np.ndarray, omega: np.ndarray) -> np.ndarray:
             assert tensions.dynamic is not None
             # Sum over the lines l, for each channel r, input g and frequency n.
             return np.einsum(
@@ -272,7 +276,7 @@ class MemberLoads:
         return replace(zero, added=True, **terms)
 
 
-def _modes_with_same_base_motion(base: NDArray, stiffness: NDArray) -> NDArray:
+def _modes_with_same_base_motion(base: np.ndarray, stiffness: np.ndarray) -> np.ndarray:
     """Return modal amplitudes (modes, fields) that move the tower base as influence fields do.
 
     `base` (6, modes + fields) is the motion of the tower base in each elastic mode and each field.

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from typing import Any
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.catalogue import point_channels, si_units
 from fowtio_model.conventions import point_motion
@@ -44,7 +44,7 @@ def point_outputs(system: System, mean: MeanPosition, point: Point) -> LinearOut
     )
 
 
-def air_gap_outputs(system: System, mean: MeanPosition, points: NDArray) -> LinearOutputs:
+def air_gap_outputs(system: System, mean: MeanPosition, points: np.ndarray) -> LinearOutputs:
     """Return the wave elevation relative to unnamed points (points, 3) of the upright platform."""
     rise = of_platform(system.dofs, point_motion(points)[:, 2])
     names = [f"RelElev{k}" for k in range(1, len(points) + 1)]
@@ -52,7 +52,7 @@ def air_gap_outputs(system: System, mean: MeanPosition, points: NDArray) -> Line
 
 
 def _relative_elevation(
-    names: Sequence[str], system: System, places: ArrayLike, rise: NDArray, mean_rise: NDArray
+    names: Sequence[str], system: System, places: ArrayLike, rise: np.ndarray, mean_rise: np.ndarray
 ) -> LinearOutputs:
     """Return the undisturbed wave elevation at places (points, 2) [m], less the points' rise.
 
@@ -72,8 +72,8 @@ def _relative_elevation(
 
 
 def finite_motion(
-    system: System, mean: MeanPosition, point: Point, record: PeriodicRecord, motion: NDArray
-) -> dict[str, NDArray]:
+    system: System, mean: MeanPosition, point: Point, record: PeriodicRecord, motion: np.ndarray
+) -> dict[str, np.ndarray]:
     """Return by channel what the `point_outputs` lack in finite motions, as Fourier amplitudes.
 
     `motion` (harmonics, dofs) counts from the mean position. The residual of the displacement is

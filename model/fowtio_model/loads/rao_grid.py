@@ -8,7 +8,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import about_axis
 from fowtio_model.interpolation import interpolate
@@ -24,11 +23,11 @@ class SolvedRaos(NamedTuple):
     `units` has the unit of each channel.
     """
 
-    omega: NDArray
-    values: NDArray
+    omega: np.ndarray
+    values: np.ndarray
     units: tuple[str, ...]
 
-    def at(self, omega: NDArray) -> NDArray:
+    def at(self, omega: np.ndarray) -> np.ndarray:
         """Return the RAOs at other frequencies [rad/s] within the solved range.
 
         A resonance is a circle in the complex plane. Cubics through the real and imaginary parts
@@ -45,7 +44,7 @@ class SolvedRaos(NamedTuple):
         real, imaginary = cubics(np.clip(omega, self.omega[0], self.omega[-1]))
         return peak * (real + 1j * imaginary)
 
-    def lost_on(self, grid: NDArray) -> NDArray:
+    def lost_on(self, grid: np.ndarray) -> np.ndarray:
         """Return the errors (frequencies, channels) of straight lines between another grid's RAOs.
 
         They are relative to the peak of each channel within the ascending `grid` [rad/s], and are
@@ -59,7 +58,7 @@ class SolvedRaos(NamedTuple):
         return error / np.where(peak > _NOISE * largest_of_unit, peak, np.inf)
 
 
-def common_frequencies(cases: Sequence[SolvedRaos], low: float, high: float) -> NDArray:
+def common_frequencies(cases: Sequence[SolvedRaos], low: float, high: float) -> np.ndarray:
     """Return frequencies [rad/s] from `low` to `high` that resolve the RAOs of all load cases.
 
     They are the solved frequencies of the first load case. Frequencies of the others are added
@@ -76,7 +75,7 @@ def common_frequencies(cases: Sequence[SolvedRaos], low: float, high: float) -> 
     return grid[np.diff(grid, prepend=0.0) > _DISTINCT * grid]
 
 
-def _worst_of_intervals(case: SolvedRaos, grid: NDArray) -> list[float]:
+def _worst_of_intervals(case: SolvedRaos, grid: np.ndarray) -> list[float]:
     """Return the solved frequency with the largest error in each interval that is too wide."""
     error = case.lost_on(grid).max(axis=1)
     edges = np.searchsorted(case.omega, grid)
@@ -84,7 +83,9 @@ def _worst_of_intervals(case: SolvedRaos, grid: NDArray) -> list[float]:
     return [case.omega[k] for k in worst if error[k] > TOLERANCE]
 
 
-def motions_of_origin(motions: NDArray, point: NDArray, mean_angles: NDArray) -> NDArray:
+def motions_of_origin(
+    motions: np.ndarray, point: np.ndarray, mean_angles: np.ndarray
+) -> np.ndarray:
     """Return the small motions (..., 6) of a rigid platform's origin from those of a `point` [m].
 
     The rotations are OpenFAST's Euler angles of R = Rz(yaw) Ry(pitch) Rx(roll), about their

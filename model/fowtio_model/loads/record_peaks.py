@@ -13,7 +13,6 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple, Self
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.compiled import unmanaged
@@ -42,10 +41,10 @@ class RecordPeaks(NamedTuple):
         Skewness and excess kurtosis.
     """
 
-    above: NDArray
-    below: NDArray
-    skewness: NDArray
-    kurtosis: NDArray
+    above: np.ndarray
+    below: np.ndarray
+    skewness: np.ndarray
+    kurtosis: np.ndarray
 
 
 @dataclass(frozen=True, eq=False)
@@ -63,10 +62,10 @@ class SlowChannels:
 
     rotor: RotorSimulation
     names: tuple[str, ...]
-    per_input: NDArray
-    omega: NDArray
-    to_wind: NDArray
-    wind_spectrum: NDArray
+    per_input: np.ndarray
+    omega: np.ndarray
+    to_wind: np.ndarray
+    wind_spectrum: np.ndarray
 
     @classmethod
     def of(cls, outputs: LinearOutputs, response: Response, rotor: RotorSimulation) -> Self:
@@ -93,12 +92,12 @@ class SlowChannels:
         """Return some of the channels; a missing one is zero."""
         return replace(self.combined(np.equal.outer(names, self.names).astype(float)), names=names)
 
-    def combined(self, weights: NDArray) -> Self:
+    def combined(self, weights: np.ndarray) -> Self:
         """Return linear combinations (..., new channels, channels) of the channels."""
         per_input = np.einsum("...nc,...chi->...nhi", weights, self.per_input)
         return replace(self, names=(), per_input=per_input, to_wind=weights @ self.to_wind)
 
-    def peaks(self, moments: NDArray, duration: float) -> RecordPeaks:
+    def peaks(self, moments: np.ndarray, duration: float) -> RecordPeaks:
         """Return the effect of the records on channels, for extremes in a duration [s].
 
         `moments` (..., channels, 4) are the spectral moments of their whole random parts in Hz.
@@ -133,7 +132,7 @@ class SlowChannels:
         return RecordPeaks(*found)
 
 
-def _cumulants(slow: NDArray, probability: NDArray) -> tuple[NDArray, NDArray]:
+def _cumulants(slow: np.ndarray, probability: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the third and fourth cumulants of series (channels, times, records) without means."""
     square = slow * slow
     pairs = (slow, slow), (square, slow), (square, square)
@@ -143,13 +142,13 @@ def _cumulants(slow: NDArray, probability: NDArray) -> tuple[NDArray, NDArray]:
 
 
 def _expected_peaks(
-    slow: NDArray,
+    slow: np.ndarray,
     sign: float,
-    rest: NDArray,
-    crossings: NDArray,
-    probability: NDArray,
+    rest: np.ndarray,
+    crossings: np.ndarray,
+    probability: np.ndarray,
     count: float,
-) -> NDArray:
+) -> np.ndarray:
     """Return the expected maximum deviations (channels,) of channels with mean 0 and σ 1.
 
     Parameters
@@ -192,7 +191,9 @@ def _expected_peaks(
 
 
 @unmanaged
-def _count_levels(series: NDArray, first: NDArray, step: NDArray, time_at_level: NDArray) -> None:
+def _count_levels(
+    series: np.ndarray, first: np.ndarray, step: np.ndarray, time_at_level: np.ndarray
+) -> None:
     """Add the share of time (channels, records, levels) that series spend at even levels."""
     channels, times, records = series.shape
     one, share = np.uint32(1), np.float32(1 / times)

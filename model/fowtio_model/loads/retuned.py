@@ -16,7 +16,6 @@ from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.catalogue import STEEL_EXPONENT
 from fowtio_model.frequencies import integration_weights
@@ -63,7 +62,7 @@ class OutputLoop:
     """
 
     def __init__(
-        self, outputs: LinearOutputs, response: Response, sensed: NDArray, receptance: NDArray
+        self, outputs: LinearOutputs, response: Response, sensed: np.ndarray, receptance: np.ndarray
     ) -> None:
         """Reduce a response to the `outputs` and the rotor's inputs.
 
@@ -91,7 +90,7 @@ class OutputLoop:
         self._cross_spectra = np.array([total, total - of_waves])
         self._of_outputs, self._of_inputs = np.hsplit(per_motion @ receptance, [len(outputs.names)])
 
-    def spectra(self, change: NDArray) -> NDArray:
+    def spectra(self, change: np.ndarray) -> np.ndarray:
         """Return the PSDs for a change (frequencies, signals, 5) of `RotorResponse.at`.
 
         The result (2, outputs, frequencies) has the whole PSDs, and their part without the waves.
@@ -114,8 +113,8 @@ class LoadAndSpeed(NamedTuple):
 class _SimulatedRotor(NamedTuple):
     """What the estimates take from the rotor with one set of gains."""
 
-    gains: NDArray  # those of `RotorResponse.at`
-    speed_levels: NDArray  # rad/s, equally probable speeds with the hub at rest
+    gains: np.ndarray  # those of `RotorResponse.at`
+    speed_levels: np.ndarray  # rad/s, equally probable speeds with the hub at rest
     maximum_speed: float  # rad/s; in steady wind it is the steady speed
 
 
@@ -188,7 +187,7 @@ class RetunedCase:
             rise += (std_ratio - 1) * (solved.maximum_speed - given.maximum_speed)
         return LoadAndSpeed(factor * solved.equivalent_range, solved.maximum_speed + rise)
 
-    def _del(self, linear_psd: NDArray, of_wind: NDArray, rotor: _SimulatedRotor) -> float:
+    def _del(self, linear_psd: np.ndarray, of_wind: np.ndarray, rotor: _SimulatedRotor) -> float:
         """Return the DEL of the load from its PSD, and from the part of that without the waves.
 
         The more the rotor speed varies, the nearer the blade passing comes to a resonance of the

@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.frequencies import band_edges, integration_weights
@@ -49,10 +48,10 @@ class RotatingLoads:
         Factors on the spectra due to wind at equally probable rotor speeds; None at a fixed one.
     """
 
-    spectra: NDArray
+    spectra: np.ndarray
     periodic: Harmonics | None
-    lines: NDArray
-    speed_factors: NDArray | None = None
+    lines: np.ndarray
+    speed_factors: np.ndarray | None = None
 
 
 def rotating_loads(
@@ -98,7 +97,7 @@ def rotating_loads(
     )
 
 
-def _blade_harmonics(mean: NDArray, amplitude: NDArray, orders: NDArray) -> NDArray:
+def _blade_harmonics(mean: np.ndarray, amplitude: np.ndarray, orders: np.ndarray) -> np.ndarray:
     """Return the harmonics of c cos ψ + s sin ψ, from order 1 to one above the highest given.
 
     This is the cyclic load on a blade at the azimuth ψ, where c and s are its cosine and sine parts
@@ -113,7 +112,7 @@ def _blade_harmonics(mean: NDArray, amplitude: NDArray, orders: NDArray) -> NDAr
     return by_order[..., 1:]
 
 
-def _blade_spectra(cyclic: ChannelResponse, response: Response, speed: float) -> NDArray:
+def _blade_spectra(cyclic: ChannelResponse, response: Response, speed: float) -> np.ndarray:
     """Return the PSDs (..., frequencies, blade channels) of c cos ψ + s sin ψ for random c and s.
 
     The parts (c ∓ i s) / 2 have the PSDs (S_cc + S_ss) / 4 ± Im S_cs / 2. On the blade, their
@@ -130,7 +129,7 @@ def _blade_spectra(cyclic: ChannelResponse, response: Response, speed: float) ->
     return _shifted(auto + quadrature, omega, speed) + _shifted(auto - quadrature, omega, -speed)
 
 
-def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
+def _line_weights(omega: np.ndarray, centre: np.ndarray, std: np.ndarray) -> np.ndarray:
     """Return the probability (orders, frequencies) that a harmonic lies in each band of a grid.
 
     Its frequency is Gaussian with the mean `centre` and the deviation `std` (orders,) [rad/s],
@@ -147,8 +146,11 @@ def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
 
 
 def _periodic_response(
-    turbine: LinearTurbine, groups: tuple[LinearOutputs, ...], response: Response, weights: NDArray
-) -> list[NDArray]:
+    turbine: LinearTurbine,
+    groups: tuple[LinearOutputs, ...],
+    response: Response,
+    weights: np.ndarray,
+) -> list[np.ndarray]:
     """Return the amplitudes (..., channels, orders) that the periodic loads cause in each group.
 
     `groups` are sets of output channels, and the orders are the harmonics nP of the rotor speed. As
@@ -176,7 +178,7 @@ def _periodic_response(
     return amplitudes
 
 
-def _shifted(psd: NDArray, omega: NDArray, change: float) -> NDArray:
+def _shifted(psd: np.ndarray, omega: np.ndarray, change: float) -> np.ndarray:
     """Move PSDs (..., frequencies, channels) by a frequency [rad/s], and keep their variances."""
     edges = band_edges(omega)
     weights = integration_weights(omega)[:, None]

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.frequencies import integration_weights
 from fowtio_model.loads.extremes import kurtosis_of_hermite_coefficient
@@ -34,12 +34,12 @@ class SpeedMixture:
         On that part, with a mean of 1.
     """
 
-    omega: NDArray
-    spectra: NDArray
-    of_wind: NDArray
-    factors: NDArray
+    omega: np.ndarray
+    spectra: np.ndarray
+    of_wind: np.ndarray
+    factors: np.ndarray
 
-    def damage_factor(self, exponent: ArrayLike) -> NDArray:
+    def damage_factor(self, exponent: ArrayLike) -> np.ndarray:
         """Return the DEL (..., channels) of the mean damage over that of the mean spectrum.
 
         The damage for the Wöhler exponent m (channels,) grows as the spectral moment of order 2 / m
@@ -49,7 +49,7 @@ class SpeedMixture:
         damage = self._relative_moment(2 / m[..., None]) ** (m[..., None] / 2)
         return damage.mean(axis=-1) ** (1 / m)
 
-    def equivalent_kurtosis(self) -> NDArray:
+    def equivalent_kurtosis(self) -> np.ndarray:
         """Return the excess kurtosis (..., channels) that gives `hermite_ratio` the mixture's peak.
 
         The true kurtosis would overstate the peak, because the variance has a largest value.
@@ -67,7 +67,7 @@ class SpeedMixture:
         c4 = np.maximum(np.sqrt(squared_level / if_gaussian) - 1, 0.0) / (if_gaussian - 3)
         return kurtosis_of_hermite_coefficient(c4)
 
-    def _relative_moment(self, order: ArrayLike) -> NDArray:
+    def _relative_moment(self, order: ArrayLike) -> np.ndarray:
         """Return a spectral moment (..., channels, speeds) over its mean."""
         weights = integration_weights(self.omega) * self.omega ** np.asarray(order)
         total = np.maximum(self.spectra, 0.0)

@@ -4,7 +4,6 @@ Theory: docs/theory/methods.md#load-cases-beyond-the-linear-range
 """
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.loads.extremes import nonlinear_amplitude, peak_factor
 from fowtio_model.loads.statistics import Statistics
@@ -14,7 +13,7 @@ from fowtio_model.mooring.system import MooringSystem, mooring_state, tension_na
 
 def tension_shortfall(
     mooring: MooringSystem, restoring: MeanRestoring, tensions: Statistics, *, dynamic: bool
-) -> NDArray:
+) -> np.ndarray:
     """Return by what share (tensions,) expected maxima fall short, because the lines stiffen.
 
     The statistics know the curvature of a tension at the mean position, but not beyond. Each
@@ -42,7 +41,7 @@ def tension_shortfall(
     # x = mean + cov(x, T) n / σ_T.
     one_std = covariance / np.where(std > 0, std, np.inf)[:, None]
 
-    def static_at(multiple: NDArray | float) -> NDArray:
+    def static_at(multiple: np.ndarray | float) -> np.ndarray:
         """Return the tension of each line at a multiple of its own standard deviation."""
         state = mooring_state(mooring, restoring.mean + one_std * np.reshape(multiple, (-1, 1)))
         return np.hstack([state.fairlead_tension, state.anchor_tension])[:, ends].diagonal()
@@ -60,7 +59,7 @@ def tension_shortfall(
     return missing / np.where(whole > 0, whole, np.inf)
 
 
-def stiffness_range(mooring: MooringSystem, restoring: MeanRestoring) -> NDArray:
+def stiffness_range(mooring: MooringSystem, restoring: MeanRestoring) -> np.ndarray:
     """Return the lower and the higher stiffness (2 axes, 2) [N/m] at ±σ of the horizontal offset.
 
     The axes are the principal ones of that offset.

@@ -13,7 +13,6 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics import batch
@@ -76,7 +75,7 @@ class TowerForce:
 
     force: Force
     system: System
-    position: NDArray
+    position: np.ndarray
 
     @cached_property
     def _terms(self) -> LinearTerms:
@@ -98,7 +97,7 @@ class TowerForce:
         )
 
     @cached_property
-    def _samples(self) -> NDArray:
+    def _samples(self) -> np.ndarray:
         """Loads (samples, `RIGID_ROTOR_DOFS`) that the force exerts, scaled to a similar size."""
         terms = [term.mT for term in vars(self._terms).values() if np.ndim(term) > 1]
         rows = [self.constant.force, self._terms.mean_force, *terms]
@@ -144,7 +143,7 @@ class TowerForce:
         return float(np.linalg.norm(modal - expected) / size)
 
     @property
-    def _weights(self) -> NDArray:
+    def _weights(self) -> np.ndarray:
         """The turbine's channels (channels, dofs) per unit of the force's components."""
         channels = self.system.linear_turbine.channels
         transfer = channels.transfer * channels.below(self.height)
@@ -172,7 +171,7 @@ class TowerForce:
         solved = (response.terms or {}).get(self.force.name, self._constant_terms)
         grid = response.excitation.omega
 
-        def dynamic(rows: NDArray, omega: NDArray) -> NDArray:
+        def dynamic(rows: np.ndarray, omega: np.ndarray) -> np.ndarray:
             at = grid.searchsorted(omega)
             per_motion = self._constant_terms.impedance(grid, at) - solved.impedance(grid, at)
             columns = [per_motion]
@@ -205,15 +204,15 @@ class TowerForce:
 class _WithSectionLoads(Force):
     """A force whose residual adds to the channels `names`, with `weights` (channels, dofs)."""
 
-    def __init__(self, force: Force, names: tuple[str, ...], weights: NDArray) -> None:
+    def __init__(self, force: Force, names: tuple[str, ...], weights: np.ndarray) -> None:
         self.force, self.names, self.weights = force, names, weights
         self.name, self.dofs = force.name, force.dofs
 
-    def static(self, position: NDArray) -> tuple[NDArray, NDArray]:
+    def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         return self.force.static(position)
 
     def in_time(
-        self, record: PeriodicRecord, position: NDArray, result: Any
+        self, record: PeriodicRecord, position: np.ndarray, result: Any
     ) -> LinearTerms | NonlinearForce:
         force = self.force.in_time(record, position, result)
         if isinstance(force, LinearTerms):
@@ -222,14 +221,14 @@ class _WithSectionLoads(Force):
 
 
 class _ResidualInSections(NonlinearForce):
-    def __init__(self, force: NonlinearForce, names: tuple[str, ...], weights: NDArray) -> None:
+    def __init__(self, force: NonlinearForce, names: tuple[str, ...], weights: np.ndarray) -> None:
         self.force, self.weights, self.names = force, weights, (*force.names, *names)
         self.linear_part, self.damps = force.linear_part, force.damps
         self.weak, self.repeated = force.weak, force.repeated
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         residual = self.force.residual(motion)
         return np.hstack([residual, residual[:, : motion.shape[1]] @ self.weights.T])
 
-    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+    def final_channels(self, motion: np.ndarray) -> dict[str, np.ndarray]:
         return self.force.final_channels(motion)

@@ -16,7 +16,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.catalogue import (
     FIRST_ORDER,
@@ -65,7 +64,7 @@ class HydroLoads:
     system: System
     mean: MeanPosition
     parts: Sequence[ConstantMatrices]
-    body_point: NDArray | None
+    body_point: np.ndarray | None
 
     @cached_property
     def loads(self) -> tuple[str, ...]:
@@ -82,14 +81,14 @@ class HydroLoads:
         return without_members(self.system.hydro)
 
     @cached_property
-    def _to_body_point(self) -> NDArray:
+    def _to_body_point(self) -> np.ndarray:
         """The matrix (6, 6) that refers a load about the origin to the point of the body."""
         matrix = np.eye(_SIX)
         if self.body_point is not None:
             matrix[3:, :3] = np.cross(self.body_point, np.eye(3))  # M - point × F
         return matrix
 
-    def _in_channels(self, by_load: dict[str, NDArray]) -> NDArray:
+    def _in_channels(self, by_load: dict[str, np.ndarray]) -> np.ndarray:
         """Join loads (..., 6, columns) about the origin to (..., channels, columns).
 
         The loads that `by_load` lacks are zero.
@@ -105,7 +104,7 @@ class HydroLoads:
         buoyancy = hydrostatic_contribution(self._body, "")
         parts = {TOTAL_LOAD: self.parts, HYDROSTATICS: [buoyancy]}
 
-        def summed(matrix: str) -> dict[str, NDArray]:
+        def summed(matrix: str) -> dict[str, np.ndarray]:
             return {load: -np.sum([getattr(p, matrix) for p in parts[load]], 0) for load in parts}
 
         static = {
@@ -121,7 +120,7 @@ class HydroLoads:
             per_offset[HYDROSTATICS][3:, 3:] += per_angle
             static[HYDROSTATICS][3:, 0] += per_angle @ position[3:]
 
-        def on_dofs(by_load: dict[str, NDArray]) -> NDArray:
+        def on_dofs(by_load: dict[str, np.ndarray]) -> np.ndarray:
             return reindex(self._in_channels(by_load), PLATFORM.dofs, self.system.dofs)
 
         outputs = make_outputs(
@@ -165,20 +164,20 @@ class HydroLoads:
 
     @staticmethod
     def _second_order(
-        total: NDArray | None, of_waves: NDArray | None, zero: NDArray
-    ) -> dict[str, NDArray]:
+        total: np.ndarray | None, of_waves: np.ndarray | None, zero: np.ndarray
+    ) -> dict[str, np.ndarray]:
         """Return by load a term that is not linear in the waves; None stands for `zero`."""
         total, of_waves = (zero if term is None else term for term in (total, of_waves))
         return {TOTAL_LOAD: total, SECOND_ORDER: of_waves, WAVE_EXCITATION: of_waves}
 
-    def _dynamic(self, response: Response, drag: LinearTerms, omega: NDArray) -> NDArray:
+    def _dynamic(self, response: Response, drag: LinearTerms, omega: np.ndarray) -> np.ndarray:
         """Return the channels (..., channels, 6 + headings, frequencies) per motion and wave."""
         grid = response.excitation
         at = grid.omega.searchsorted(omega)
         waves = calm(omega, grid.heading.tolist())
         shape = len(omega), _SIX, len(grid.heading)
 
-        def columns(impedance: NDArray | None, excitation: NDArray | None) -> NDArray:
+        def columns(impedance: np.ndarray | None, excitation: np.ndarray | None) -> np.ndarray:
             per_motion = np.zeros((*shape[:2], _SIX)) - (0 if impedance is None else impedance)
             per_wave = np.zeros(shape) + (0 if excitation is None else excitation[..., : shape[2]])
             cases = np.broadcast_shapes(per_motion.shape[:-1], per_wave.shape[:-1])
@@ -206,9 +205,9 @@ class HydroLoads:
         response: Response,
         solved: LinearTerms,
         drift: LinearTerms,
-        output_matrix: NDArray,
-        rows: NDArray,
-    ) -> NDArray | float:
+        output_matrix: np.ndarray,
+        rows: np.ndarray,
+    ) -> np.ndarray | float:
         """Return what incoherent forces f add to the spectra; see `ForceChannels.incoherent`.
 
         The total load is C x + f, and f causes the motion x = Z⁻¹ f. Beside the spectrum of C x, it
@@ -242,12 +241,12 @@ class HydroLoads:
 class _InChannels(Force):
     """A force on the platform that channels contain, with the `weights` (channels, 6)."""
 
-    def __init__(self, force: Force, names: tuple[str, ...], weights: NDArray) -> None:
+    def __init__(self, force: Force, names: tuple[str, ...], weights: np.ndarray) -> None:
         self.force, self.names, self.weights = force, names, weights
         self.name, self.dofs = force.name, force.dofs
 
     def in_time(
-        self, record: PeriodicRecord, position: NDArray, result: Any
+        self, record: PeriodicRecord, position: np.ndarray, result: Any
     ) -> LinearTerms | NonlinearForce:
         nonlinear = self.force.in_time(record, position, result)
         assert isinstance(nonlinear, NonlinearForce)
@@ -260,12 +259,12 @@ class _ResidualInChannels(NonlinearForce):
         force: NonlinearForce,
         record: PeriodicRecord,
         names: tuple[str, ...],
-        weights: NDArray,
+        weights: np.ndarray,
     ) -> None:
         self.force, self.record, self.names, self.weights = force, record, names, weights
         self.linear_part, self.weak, self.damps = force.linear_part, force.weak, force.damps
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the residual of the force, and then the whole force in each channel."""
         residual = self.force.residual(motion)
         damping = self.linear_part.damping  # the only linear part that these forces have

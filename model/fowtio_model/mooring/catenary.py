@@ -29,7 +29,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 # A line lighter than this part of EA / L is given this weight. It is then straight when taut and
 # carries next to nothing when slack, which is the limit of neutrally buoyant ropes, and the
@@ -67,17 +67,17 @@ class LineState:
         d(H, V, anchor H, anchor V) / d(clearance) [N/m], None unless a line is touching.
     """
 
-    horizontal: NDArray
-    vertical: NDArray
-    anchor_horizontal: NDArray
-    anchor_vertical: NDArray
-    grounded: NDArray
-    stiffness: NDArray
-    anchor_stiffness: NDArray
-    lateral: NDArray
-    anchor_lateral: NDArray
-    weight: NDArray
-    clearance_stiffness: NDArray | None = None
+    horizontal: np.ndarray
+    vertical: np.ndarray
+    anchor_horizontal: np.ndarray
+    anchor_vertical: np.ndarray
+    grounded: np.ndarray
+    stiffness: np.ndarray
+    anchor_stiffness: np.ndarray
+    lateral: np.ndarray
+    anchor_lateral: np.ndarray
+    weight: np.ndarray
+    clearance_stiffness: np.ndarray | None = None
 
     def __post_init__(self) -> None:
         for value in vars(self).values():
@@ -85,17 +85,17 @@ class LineState:
                 value.setflags(write=False)
 
     @property
-    def tension(self) -> NDArray:
+    def tension(self) -> np.ndarray:
         """Fairlead tension (...) [N]."""
         return np.hypot(self.horizontal, self.vertical)
 
     @property
-    def anchor_tension(self) -> NDArray:
+    def anchor_tension(self) -> np.ndarray:
         """Anchor tension (...) [N]."""
         return np.hypot(self.anchor_horizontal, self.anchor_vertical)
 
     @property
-    def touchdown(self) -> NDArray:
+    def touchdown(self) -> np.ndarray:
         """Unstretched length (..., 2) from the anchor to both ends of what is on the seabed [m]."""
         hanging = np.maximum(-self.anchor_vertical, 0.0) / np.abs(self.weight)
         first = np.where(self.grounded > 0, hanging, 0.0)
@@ -105,10 +105,10 @@ class LineState:
 class EndForces(NamedTuple):
     """Forces (...) at the ends of lines, as in `LineState`, to start a solution from."""
 
-    horizontal: NDArray
-    vertical: NDArray
-    anchor_horizontal: NDArray
-    anchor_vertical: NDArray
+    horizontal: np.ndarray
+    vertical: np.ndarray
+    anchor_horizontal: np.ndarray
+    anchor_vertical: np.ndarray
 
 
 class _ScaledLines(NamedTuple):
@@ -117,15 +117,15 @@ class _ScaledLines(NamedTuple):
     Each stiffness is d(h, v) / d(x, z), with the shape (2, 2, ...).
     """
 
-    upper_h: NDArray
-    upper_v: NDArray
-    lower_h: NDArray
-    lower_v: NDArray
-    grounded: NDArray
-    upper_stiffness: NDArray
-    lower_stiffness: NDArray
-    upper_lateral: NDArray
-    lower_lateral: NDArray
+    upper_h: np.ndarray
+    upper_v: np.ndarray
+    lower_h: np.ndarray
+    lower_v: np.ndarray
+    grounded: np.ndarray
+    upper_stiffness: np.ndarray
+    lower_stiffness: np.ndarray
+    upper_lateral: np.ndarray
+    lower_lateral: np.ndarray
 
 
 def line_profile(
@@ -135,8 +135,8 @@ def line_profile(
     length: ArrayLike,
     stiffness: ArrayLike,
     friction: ArrayLike = 0.0,
-    n: int | NDArray = 101,
-) -> tuple[NDArray, NDArray, NDArray]:
+    n: int | np.ndarray = 101,
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return shape and tension along solved lines.
 
     The excess length of a slack line is distributed evenly along the seabed. H, V and T are the
@@ -162,7 +162,7 @@ def line_profile(
         Tension at these points [N].
     """
 
-    def with_point_axis(*values: ArrayLike) -> list[NDArray]:
+    def with_point_axis(*values: ArrayLike) -> list[np.ndarray]:
         return [np.asarray(value, dtype=float)[..., None] for value in values]
 
     x, z, length, ea, cb = with_point_axis(horizontal, vertical, length, stiffness, friction)
@@ -202,12 +202,12 @@ def line_profile(
 
 
 def _force_along_seabed(
-    h: NDArray,
-    loss_per_length: NDArray,
-    resting: NDArray,
-    grounded: NDArray,
-    anchor_is_upper: NDArray,
-) -> tuple[NDArray, NDArray]:
+    h: np.ndarray,
+    loss_per_length: np.ndarray,
+    resting: np.ndarray,
+    grounded: np.ndarray,
+    anchor_is_upper: np.ndarray,
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the horizontal force H [N] at points of a line, and ∫ H ds over `resting` [N m].
 
     The length `grounded` [m] lies on the seabed, of which `resting` is between the anchor and each
@@ -225,13 +225,13 @@ def _force_along_seabed(
 
 
 def solve_lines(
-    x: NDArray,
-    z: NDArray,
-    length: NDArray,
-    w: NDArray,
-    ea: NDArray,
-    cb: NDArray,
-    clear: NDArray,
+    x: np.ndarray,
+    z: np.ndarray,
+    length: np.ndarray,
+    w: np.ndarray,
+    ea: np.ndarray,
+    cb: np.ndarray,
+    clear: np.ndarray,
     start: LineState | EndForces | None = None,
 ) -> LineState:
     """Solve elastic catenary lines between two ends, partly on the seabed or suspended.
@@ -284,15 +284,15 @@ def solve_lines(
 
 
 def _start_from(
-    start: LineState | EndForces, line_weight: NDArray, anchor_is_upper: NDArray
-) -> tuple[NDArray, NDArray]:
+    start: LineState | EndForces, line_weight: np.ndarray, anchor_is_upper: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return (h, v) at the upper end from the end forces of lines nearby."""
     h = np.where(anchor_is_upper, start.anchor_horizontal, start.horizontal)
     v = np.abs(np.where(anchor_is_upper, start.anchor_vertical, start.vertical))
     return np.maximum(h / line_weight, 1e-9), np.maximum(v / line_weight, 1e-9)
 
 
-def _effective_weight(weight: NDArray, length: NDArray, stiffness: NDArray) -> NDArray:
+def _effective_weight(weight: np.ndarray, length: np.ndarray, stiffness: np.ndarray) -> np.ndarray:
     """Return the submerged weight per length [N/m], no closer to zero than _MIN_WEIGHT EA / L."""
     minimum = _MIN_WEIGHT * stiffness / length
     return np.where(np.abs(weight) < minimum, minimum, weight)
@@ -301,7 +301,9 @@ def _effective_weight(weight: NDArray, length: NDArray, stiffness: NDArray) -> N
 # --- one state: (h, v) to (x, z) and its Jacobian -------------------------------------------------
 
 
-def _grounded(h: NDArray, v: NDArray, e: NDArray, cb: NDArray) -> tuple[NDArray, ...]:
+def _grounded(
+    h: np.ndarray, v: np.ndarray, e: np.ndarray, cb: np.ndarray
+) -> tuple[np.ndarray, ...]:
     """Return x, z, dx/dh, dx/dv, dz/dh, dz/dv of lines with their lower part on the seabed.
 
     With the tension t = √(h² + v²) and the grounded length g = 1 - v (Jonkman 2007, section 2.7):
@@ -330,13 +332,13 @@ def _grounded(h: NDArray, v: NDArray, e: NDArray, cb: NDArray) -> tuple[NDArray,
 
 
 def _arcsinh_difference(
-    h: NDArray,
-    v_top: NDArray,
-    v_bottom: NDArray,
-    t_top: NDArray,
-    t_bottom: NDArray,
-    weight: NDArray | float,
-) -> NDArray:
+    h: np.ndarray,
+    v_top: np.ndarray,
+    v_bottom: np.ndarray,
+    t_top: np.ndarray,
+    t_bottom: np.ndarray,
+    weight: np.ndarray | float,
+) -> np.ndarray:
     """Return asinh(v_top / h) - asinh(v_bottom / h), which is x / h of an inextensible catenary.
 
     v and t are the vertical force and the tension at its ends. Its `weight` is v_top - v_bottom
@@ -355,7 +357,7 @@ def _arcsinh_difference(
     return np.where(same_sign, difference, np.arcsinh(v_top / h) - np.arcsinh(v_bottom / h))
 
 
-def _suspended(h: NDArray, v: NDArray, e: NDArray) -> tuple[NDArray, ...]:
+def _suspended(h: np.ndarray, v: np.ndarray, e: np.ndarray) -> tuple[np.ndarray, ...]:
     """Return x, z, dx/dh, dx/dv, dz/dh, dz/dv of lines clear of the seabed.
 
     With the tensions t and t_lower at both ends (Jonkman 2007, section 2.7):
@@ -387,8 +389,8 @@ def _suspended(h: NDArray, v: NDArray, e: NDArray) -> tuple[NDArray, ...]:
 
 
 def _span_and_flexibility(
-    h: NDArray, v: NDArray, e: NDArray, cb: NDArray, on_seabed: NDArray
-) -> tuple[NDArray, ...]:
+    h: np.ndarray, v: np.ndarray, e: np.ndarray, cb: np.ndarray, on_seabed: np.ndarray
+) -> tuple[np.ndarray, ...]:
     """Return x, z, dx/dh, dx/dv, dz/dh, dz/dv of lines that are either grounded or suspended.
 
     x, z are the spans over the length, and h, v the forces at the upper end over the line's weight.
@@ -403,7 +405,7 @@ def _span_and_flexibility(
     return tuple(np.where(contact, np.array(_grounded(h, v, e, cb)), np.array(_suspended(h, v, e))))
 
 
-def _sag(h: NDArray, v: NDArray | float, e: NDArray) -> NDArray:
+def _sag(h: np.ndarray, v: np.ndarray | float, e: np.ndarray) -> np.ndarray:
     """Return the depth of the lowest point below an end with vertical force v."""
     return v * v * (1 / (np.sqrt(h * h + v * v) + h + _TINY) + 0.5 * e)
 
@@ -412,13 +414,13 @@ def _sag(h: NDArray, v: NDArray | float, e: NDArray) -> NDArray:
 
 
 def _solve(
-    x: NDArray,
-    z: NDArray,
-    e: NDArray,
-    cb: NDArray,
-    on_seabed: NDArray,
-    guess: tuple[NDArray, NDArray] | None,
-) -> tuple[NDArray, NDArray, NDArray, tuple[NDArray, ...]]:
+    x: np.ndarray,
+    z: np.ndarray,
+    e: np.ndarray,
+    cb: np.ndarray,
+    on_seabed: np.ndarray,
+    guess: tuple[np.ndarray, np.ndarray] | None,
+) -> tuple[np.ndarray, np.ndarray, np.ndarray, tuple[np.ndarray, ...]]:
     """Solve the catenary equations for the spans x and z, optionally from a guess of (h, v).
 
     Returns h, v, whether a part of each line lies on the seabed, and the flexibility
@@ -449,7 +451,9 @@ def _solve(
     return h, v, on_seabed & (v < 1), flexibility
 
 
-def _first_guess(x: NDArray, z: NDArray, e: NDArray, on_seabed: NDArray) -> tuple[NDArray, NDArray]:
+def _first_guess(
+    x: np.ndarray, z: np.ndarray, e: np.ndarray, on_seabed: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the end forces (h, v) from which Newton's method starts for the spans x and z.
 
     Spans are in units of the line's length, and forces in units of its weight; e is weight / EA.
@@ -475,7 +479,7 @@ def _first_guess(x: NDArray, z: NDArray, e: NDArray, on_seabed: NDArray) -> tupl
     return h, np.where(on_seabed & (v_squared < 1), np.sqrt(v_squared), v)
 
 
-def _taut_tension(stretch: NDArray, cosine: NDArray, e: NDArray) -> NDArray:
+def _taut_tension(stretch: np.ndarray, cosine: np.ndarray, e: np.ndarray) -> np.ndarray:
     """Return the tension t of a line with a shallow, parabolic sag (Irvine 1981).
 
     It is the positive root of e t³ - stretch t² - cosine² / 24 = 0, where `stretch` is the length
@@ -498,8 +502,14 @@ def _taut_tension(stretch: NDArray, cosine: NDArray, e: NDArray) -> NDArray:
 
 
 def _closed_forms(
-    x: NDArray, z: NDArray, e: NDArray, cb: NDArray, on_seabed: NDArray, h: NDArray, v: NDArray
-) -> tuple[NDArray, NDArray, NDArray]:
+    x: np.ndarray,
+    z: np.ndarray,
+    e: np.ndarray,
+    cb: np.ndarray,
+    on_seabed: np.ndarray,
+    h: np.ndarray,
+    v: np.ndarray,
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return which lines are slack, flat or vertical, and (h, v) with their solution filled in.
 
     The spans x, z are in units of the length, and the end forces h, v in units of the weight. e is
@@ -529,15 +539,15 @@ def _closed_forms(
 
 
 def _closed_flexibility(
-    closed_form: NDArray,
-    h: NDArray,
-    v: NDArray,
-    z: NDArray,
-    e: NDArray,
-    cb: NDArray,
-    on_seabed: NDArray,
-    flexibility: tuple[NDArray, ...],
-) -> tuple[NDArray, tuple[NDArray, ...]]:
+    closed_form: np.ndarray,
+    h: np.ndarray,
+    v: np.ndarray,
+    z: np.ndarray,
+    e: np.ndarray,
+    cb: np.ndarray,
+    on_seabed: np.ndarray,
+    flexibility: tuple[np.ndarray, ...],
+) -> tuple[np.ndarray, tuple[np.ndarray, ...]]:
     """Return h and the flexibility, with the exact limits for slack, flat and vertical lines.
 
     The general equations are singular for these lines, which `closed_form` marks. The flexibility
@@ -565,16 +575,16 @@ def _closed_flexibility(
 
 
 def _newton(
-    h: NDArray,
-    v: NDArray,
-    x: NDArray,
-    z: NDArray,
-    e: NDArray,
-    cb: NDArray,
-    on_seabed: NDArray,
-    closed_form: NDArray,
+    h: np.ndarray,
+    v: np.ndarray,
+    x: np.ndarray,
+    z: np.ndarray,
+    e: np.ndarray,
+    cb: np.ndarray,
+    on_seabed: np.ndarray,
+    closed_form: np.ndarray,
     max_steps: int,
-) -> tuple[NDArray, NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return h, v after Newton steps towards the spans x, z, and which lines have not converged.
 
     The spans are in units of the length, and the end forces h, v in units of the line's weight. e
@@ -608,8 +618,8 @@ def _newton(
 
 
 def _bisection(
-    x: NDArray, z: NDArray, e: NDArray, cb: NDArray, on_seabed: NDArray
-) -> tuple[NDArray, NDArray]:
+    x: np.ndarray, z: np.ndarray, e: np.ndarray, cb: np.ndarray, on_seabed: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return h, v by bisection on log h; x grows with h when z is held, so this always succeeds.
 
     The spans x, z are in units of the length, and the forces h, v at the upper end in units of the
@@ -629,7 +639,9 @@ def _bisection(
     return h, v
 
 
-def _vertical_force(h: NDArray, z: NDArray, e: NDArray, contact: NDArray | bool) -> NDArray:
+def _vertical_force(
+    h: np.ndarray, z: np.ndarray, e: np.ndarray, contact: np.ndarray | bool
+) -> np.ndarray:
     """Return the vertical force v that gives the height z at a horizontal force h.
 
     z(v) is convex with seabed `contact` and concave without, so Newton's method converges from
@@ -656,7 +668,9 @@ def _vertical_force(h: NDArray, z: NDArray, e: NDArray, contact: NDArray | bool)
 # --- from (h, v) to forces and stiffness ----------------------------------------------------------
 
 
-def _inverse_flexibility(dx_dh: NDArray, dx_dv: NDArray, dz_dh: NDArray, dz_dv: NDArray) -> NDArray:
+def _inverse_flexibility(
+    dx_dh: np.ndarray, dx_dv: np.ndarray, dz_dh: np.ndarray, dz_dv: np.ndarray
+) -> np.ndarray:
     """Return the stiffness d(h, v) / d(x, z) (2, 2, ...), also where a flexibility is infinite.
 
     h, v are a line's horizontal and vertical end force, and x, z its spans. dx/dh is infinite for a
@@ -664,7 +678,7 @@ def _inverse_flexibility(dx_dh: NDArray, dx_dv: NDArray, dz_dh: NDArray, dz_dv: 
     """
     stiffness = np.zeros((2, 2) + np.shape(dx_dh))
     slack, flat = np.isinf(dx_dh), np.isinf(dz_dv)
-    regular: NDArray | bool = True
+    regular: np.ndarray | bool = True
     if slack.any() or flat.any():
         # The flexibility of these lines is diagonal, so its entries are inverted one by one.
         # A divisor of 1.0 only keeps finite a quotient that is discarded or overwritten below.
@@ -683,12 +697,12 @@ def _inverse_flexibility(dx_dh: NDArray, dx_dv: NDArray, dz_dh: NDArray, dz_dv: 
 
 
 def _both_ends(
-    x: NDArray,
-    h: NDArray,
-    v: NDArray,
-    is_grounded: NDArray,
-    flexibility: tuple[NDArray, ...],
-    cb: NDArray,
+    x: np.ndarray,
+    h: np.ndarray,
+    v: np.ndarray,
+    is_grounded: np.ndarray,
+    flexibility: tuple[np.ndarray, ...],
+    cb: np.ndarray,
 ) -> _ScaledLines:
     """Return forces and stiffness at both ends, from the solution (h, v) at the upper end.
 
@@ -722,10 +736,10 @@ def _both_ends(
 
 def _in_si_units(
     lines: _ScaledLines,
-    d_clearance: NDArray | None,
-    length: NDArray,
-    weight: NDArray,
-    anchor_is_upper: NDArray,
+    d_clearance: np.ndarray | None,
+    length: np.ndarray,
+    weight: np.ndarray,
+    anchor_is_upper: np.ndarray,
 ) -> LineState:
     """Convert dimensionless results at upper and lower ends to SI units at fairleads and anchors.
 
@@ -734,7 +748,9 @@ def _in_si_units(
     """
     any_swapped = anchor_is_upper.any()
 
-    def at_fairlead_and_anchor(upper: NDArray, lower: NDArray) -> tuple[NDArray, NDArray]:
+    def at_fairlead_and_anchor(
+        upper: np.ndarray, lower: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         if not any_swapped:
             return upper, lower
         return np.where(anchor_is_upper, lower, upper), np.where(anchor_is_upper, upper, lower)
@@ -779,8 +795,13 @@ def _in_si_units(
 
 
 def _merge_touching(
-    touching: NDArray, lines: _ScaledLines, x: NDArray, z: NDArray, e: NDArray, clearance: NDArray
-) -> tuple[_ScaledLines, NDArray]:
+    touching: np.ndarray,
+    lines: _ScaledLines,
+    x: np.ndarray,
+    z: np.ndarray,
+    e: np.ndarray,
+    clearance: np.ndarray,
+) -> tuple[_ScaledLines, np.ndarray]:
     """Return the lines, with those marked as `touching` solved with their sag on the seabed.
 
     Also returns d(upper h, upper v, lower h, lower v) / d(clearance) (4, ...), zero for the others.
@@ -797,8 +818,8 @@ def _merge_touching(
 
 
 def _touching(
-    x: NDArray, z: NDArray, e: NDArray, clearance: NDArray
-) -> tuple[_ScaledLines, NDArray]:
+    x: np.ndarray, z: np.ndarray, e: np.ndarray, clearance: np.ndarray
+) -> tuple[_ScaledLines, np.ndarray]:
     """Solve lines whose sag rests on the seabed, a `clearance` below their lower end.
 
     Such a line is two grounded catenaries with the same h. Also returns the derivatives (4, lines)
@@ -847,7 +868,9 @@ def _touching(
     return lines, d_clearance
 
 
-def _touching_forces(x: NDArray, heights: NDArray, e: NDArray) -> tuple[NDArray, NDArray]:
+def _touching_forces(
+    x: np.ndarray, heights: np.ndarray, e: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return h and both vertical end forces v (2, lines) of lines whose sag rests on the seabed.
 
     The ends are at `heights` (2, lines) above it. Newton's method solves

@@ -17,7 +17,6 @@ Theory: docs/theory/floater.md#moorings
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics import batch
 from fowtio_model.dynamics.force import LinearTerms, NonlinearForce
@@ -49,7 +48,7 @@ class QuadraticLineDrag(NonlinearForce):
     def __init__(
         self,
         system: MooringSystem,
-        equilibrium: NDArray,
+        equilibrium: np.ndarray,
         lines: PlatformLines,
         response: LineResponse,
         record: PeriodicRecord,
@@ -81,7 +80,7 @@ class QuadraticLineDrag(NonlinearForce):
         # Lines in still water have no columns of waves.
         self.wave_tension = record.in_waves(per_wave) if per_wave.size else 0.0
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the platform force and the end tensions that the linearised lines lack.
 
         `motion` has the amplitudes (harmonics, dofs); the result is (harmonics, dofs + tensions).
@@ -102,7 +101,7 @@ class QuadraticLineDrag(NonlinearForce):
         shape_tension = self._tension_of_changing_shape(motion, drag_tension)
         return np.hstack([force, drag_tension + shape_tension])
 
-    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+    def final_channels(self, motion: np.ndarray) -> dict[str, np.ndarray]:
         """Return the tensions that the linear lines lack, for legs that change their shape much."""
         record, system, mean_shape = self.record, self.system, self.mean_shape
         line_count = len(system.line_names)
@@ -124,7 +123,7 @@ class QuadraticLineDrag(NonlinearForce):
         static = mooring_forces(system, mean_shape.offset + displacement, mean_shape)
         static_tension = np.stack([static.fairlead_tension, static.anchor_tension], axis=1)
         legs = (LumpedLeg(system, lines, static) for lines in changing)
-        residuals: dict[str, NDArray] = {}
+        residuals: dict[str, np.ndarray] = {}
         for leg in (leg for leg in legs if leg.is_affordable(record)):
             beyond_static = leg.tensions(record) - static_tension[..., leg.lines]
             columns = np.r_[leg.lines, line_count + leg.lines]
@@ -134,7 +133,7 @@ class QuadraticLineDrag(NonlinearForce):
             residuals |= zip([self.names[k] for k in columns], added.T, strict=True)
         return residuals
 
-    def _linear_tension(self, motion: NDArray) -> NDArray:
+    def _linear_tension(self, motion: np.ndarray) -> np.ndarray:
         """Return the dynamic tension (harmonics, tensions) of the linearised lines."""
         record = self.record
         tension = np.zeros((len(motion), len(self.names)), complex) + self.wave_tension
@@ -143,7 +142,9 @@ class QuadraticLineDrag(NonlinearForce):
             tension[band] += (transfer @ motion[band, :, None])[..., 0]
         return tension
 
-    def _tension_of_changing_shape(self, motion: NDArray, drag_tension: NDArray) -> NDArray:
+    def _tension_of_changing_shape(
+        self, motion: np.ndarray, drag_tension: np.ndarray
+    ) -> np.ndarray:
         """Return the tension (harmonics, tensions) that the changing shape of catenaries adds.
 
         The linear model keeps the mean shape, but a catenary stiffens as the platform's `motion`
@@ -168,7 +169,7 @@ class QuadraticLineDrag(NonlinearForce):
         added[0] = 0.0  # the mean tensions must still balance the mean loads on the platform
         return added
 
-    def _stiffness_ratio(self, line: int, displacement: NDArray) -> NDArray:
+    def _stiffness_ratio(self, line: int, displacement: np.ndarray) -> np.ndarray:
         """Return the stiffness of a line over that of its mean shape, at each instant.
 
         The platform's `displacement` (times, dofs) is replaced by the translation along the tension
@@ -195,7 +196,9 @@ class QuadraticLineDrag(NonlinearForce):
 class _LegsInRecord:
     """`Legs` of one layout with quadratic drag, at the harmonics in `band` of a periodic record."""
 
-    def __init__(self, legs: Legs, coefficients: NDArray, grid: NDArray, record: PeriodicRecord):
+    def __init__(
+        self, legs: Legs, coefficients: np.ndarray, grid: np.ndarray, record: PeriodicRecord
+    ):
         """Prepare the linear equations of the legs at the harmonics of the record.
 
         `coefficients` (legs, 3, nodes) are those of the linearised drag [m/s], and `grid` are the
@@ -242,10 +245,10 @@ class _LegsInRecord:
         # The quadratic less the linear drag (legs, harmonics, equations); `end_loads` iterates it.
         self.residual = np.zeros((leg_count, len(omega), self.virtual.shape[-1]), complex)
 
-    def _modal_response(self, loads: NDArray) -> NDArray:
+    def _modal_response(self, loads: np.ndarray) -> np.ndarray:
         return (self.receptance @ loads[..., None])[..., 0]
 
-    def _residual_drag(self, amplitudes: NDArray) -> NDArray:
+    def _residual_drag(self, amplitudes: np.ndarray) -> np.ndarray:
         """Return the quadratic drag less the linear one, as loads (legs, harmonics, equations).
 
         The `amplitudes` (legs, harmonics, shapes) give the velocity u of each node relative to the
@@ -273,7 +276,7 @@ class _LegsInRecord:
         loads = force.reshape(*force.shape[:2], -1) @ virtual
         return record.amplitudes(loads.swapaxes(0, 1))[self.band].swapaxes(0, 1)
 
-    def end_loads(self, motion: NDArray) -> NDArray:
+    def end_loads(self, motion: np.ndarray) -> np.ndarray:
         """Return what the quadratic less the linear drag adds to fairlead forces and end tensions.
 
         `motion` has the amplitudes (harmonics, dofs) of the platform. The result has the shape

@@ -17,7 +17,6 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.mooring.mesh import (
     Coordinates,
@@ -59,8 +58,8 @@ class LegShapes:
 
     mesh: Mesh
     coordinates: Coordinates
-    shapes: NDArray
-    pulls: NDArray
+    shapes: np.ndarray
+    pulls: np.ndarray
     blocks: tuple[int, ...]
     fairleads: list[tuple[int, bool]]
 
@@ -116,7 +115,9 @@ def leg_shapes(
     )
 
 
-def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArray) -> NDArray:
+def leg_matrices(
+    system: MooringSystem, mesh: Mesh, left: np.ndarray, right: np.ndarray
+) -> np.ndarray:
     """Return the matrices A of a mesh, projected as leftᵀ A right on two sets of its motions.
 
     The motions are (nodes + joints, 3, count). The result (3 + ropes, left count, right count) has
@@ -135,7 +136,7 @@ def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArra
     line = mesh.element_line
     stretch = slice(2 * len(line), 3 * len(line))  # the axial rows, after two transverse sets
 
-    def axial_matrix(force_per_strain: NDArray) -> NDArray:
+    def axial_matrix(force_per_strain: np.ndarray) -> np.ndarray:
         springs = force_per_strain / mesh.unstretched
         return weighted_product(left_strain[stretch], springs, right_strain[stretch])
 
@@ -151,11 +152,11 @@ def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArra
 def mesh_response(
     system: MooringSystem,
     leg: LegShapes,
-    omega: NDArray,
-    coefficients: NDArray,
-    fairleads: NDArray,
-    water: NDArray,
-) -> NDArray:
+    omega: np.ndarray,
+    coefficients: np.ndarray,
+    fairleads: np.ndarray,
+    water: np.ndarray,
+) -> np.ndarray:
     """Return the motions (nodes + joints, 3, inputs, frequencies) of the whole mesh of a leg.
 
     Stiff elements turn small errors of the reduced shapes into large ones of their tension, so
@@ -206,7 +207,7 @@ def mesh_response(
     return dynamic.reshape(*free.shape[:2], len(omega), -1).mT + imposed[..., None]
 
 
-def _generalised_forces(node_motion: NDArray, forces: NDArray) -> NDArray:
+def _generalised_forces(node_motion: np.ndarray, forces: np.ndarray) -> np.ndarray:
     """Return the virtual work (frequencies, coordinates, inputs) of forces on the nodes.
 
     `node_motion` (3 × nodes, coordinates) is the motion of the nodes per unit of each coordinate,
@@ -220,13 +221,13 @@ def _generalised_forces(node_motion: NDArray, forces: NDArray) -> NDArray:
     return work.reshape(coordinate_count, frequency_count, -1).swapaxes(0, 1)
 
 
-def ropes(system: MooringSystem, mesh: Mesh) -> NDArray:
+def ropes(system: MooringSystem, mesh: Mesh) -> np.ndarray:
     """Return the indices (ropes,) of the viscoelastic lines of a leg."""
     assert system.dynamics is not None
     return mesh.lines[system.dynamics.viscoelastic[mesh.lines]]
 
 
-def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArray:
+def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: np.ndarray) -> np.ndarray:
     """Return what viscoelasticity adds to the static EA (ropes, frequencies) in a leg [N]."""
     dynamics = system.dynamics
     lines = ropes(system, mesh)[:, None]
@@ -245,7 +246,7 @@ def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
     return complex_stiffness(omega, static_ea, dynamic_ea, stiffening, *dashpots) - static_ea
 
 
-def axial_stiffness(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArray:
+def axial_stiffness(system: MooringSystem, mesh: Mesh, omega: np.ndarray) -> np.ndarray:
     """Return the complex EA (elements, frequencies) [N] of a leg at frequencies [rad/s]."""
     dynamics = system.dynamics
     assert dynamics is not None
@@ -257,11 +258,11 @@ def axial_stiffness(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
     return elastic + in_rope @ rope_stiffening(system, mesh, omega)
 
 
-def _flat(motion: NDArray) -> NDArray:
+def _flat(motion: np.ndarray) -> np.ndarray:
     return motion.reshape(-1, motion.shape[-1])
 
 
-def _side_by_side(stack: NDArray) -> NDArray:
+def _side_by_side(stack: np.ndarray) -> np.ndarray:
     return np.concatenate(list(stack), axis=1)
 
 
@@ -291,7 +292,7 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
     return [[along, up], [across]], (modes_in_plane, modes_across)
 
 
-def _sample_factors(system: MooringSystem, mesh: Mesh, *, in_plane: bool) -> NDArray:
+def _sample_factors(system: MooringSystem, mesh: Mesh, *, in_plane: bool) -> np.ndarray:
     """Return the factors (samples, 4 + ropes) that combine a leg's matrices into impedances.
 
     The impedance is K + iω B - ω² M + Σ ΔEA K_rope + iω c B_drag, with the `rope_stiffening` ΔEA of
@@ -310,8 +311,8 @@ def _sample_factors(system: MooringSystem, mesh: Mesh, *, in_plane: bool) -> NDA
 
 
 def _modes_and_static_shapes(
-    factors: NDArray, matrices: NDArray, coupling: NDArray, count: int
-) -> tuple[NDArray, NDArray]:
+    factors: np.ndarray, matrices: np.ndarray, coupling: np.ndarray, count: int
+) -> tuple[np.ndarray, np.ndarray]:
     """Return modes (free, count) with fixed ends, and static shapes (free, held) of moving ends.
 
     The modes are the principal components, by elastic energy, of sampled dynamic responses.
@@ -340,7 +341,9 @@ def _modes_and_static_shapes(
     return scipy.linalg.solve_triangular(cholesky.T, principal, check_finite=False), static
 
 
-def _tension_shapes(spans: Spans, mesh: Mesh, inner: NDArray, stiffness: NDArray) -> NDArray:
+def _tension_shapes(
+    spans: Spans, mesh: Mesh, inner: np.ndarray, stiffness: np.ndarray
+) -> np.ndarray:
     """Return the virtual motions (nodes + joints, 3, 2 lines) whose work is an end tension.
 
     Each pulls one end outwards along its line by one unit: first the ends b, then the ends a.

@@ -18,7 +18,6 @@ import math
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.periodic_record import PeriodicRecord
 from fowtio_model.environment.airy import wave_kinematics, wavenumber
@@ -38,8 +37,12 @@ _SHORTEST_STEP = 2.5e-4  # s at full scale; a leg that needs a shorter one takes
 
 
 def shape_effect(
-    system: MooringSystem, mean: MooringForces, static: NDArray, dynamic: NDArray, total: NDArray
-) -> NDArray:
+    system: MooringSystem,
+    mean: MooringForces,
+    static: np.ndarray,
+    dynamic: np.ndarray,
+    total: np.ndarray,
+) -> np.ndarray:
     """Return for each of the `legs` the relative effect of its moving shape on its tension.
 
     The shape of a catenary changes with the σ of its `static` tension over the mean horizontal
@@ -55,7 +58,7 @@ def shape_effect(
     return (static * dynamic / scale)[lowest]
 
 
-def can_be_integrated(system: MooringSystem, lines: NDArray, points: NDArray) -> bool:
+def can_be_integrated(system: MooringSystem, lines: np.ndarray, points: np.ndarray) -> bool:
     """Return whether a leg has only elastic lines and point masses, on a flat and smooth seabed."""
     assert system.dynamics is not None
     has_curve = bool(system.strain_curves) and any(system.strain_curves[k] for k in lines)
@@ -71,7 +74,7 @@ class LumpedLeg:
     Arrays of vectors have the axes (3, nodes or elements, windows).
     """
 
-    def __init__(self, system: MooringSystem, lines: NDArray, static: MooringForces) -> None:
+    def __init__(self, system: MooringSystem, lines: np.ndarray, static: MooringForces) -> None:
         """Divide the `lines` of a leg, given their `static` states at all instants of a record."""
         dynamics = system.dynamics
         assert dynamics is not None
@@ -99,7 +102,7 @@ class LumpedLeg:
         self.stiffness = system.axial_stiffness[line] / self.length
         self.weight_per_length = system.weight_per_length[line]
 
-        def at_nodes(per_length: NDArray, of_points: NDArray) -> NDArray:
+        def at_nodes(per_length: np.ndarray, of_points: np.ndarray) -> np.ndarray:
             lumped = (per_length[line] * self.length / 2) @ np.abs(self.difference)
             lumped[first_point:] += of_points[self.points]
             return lumped[:, None]
@@ -127,7 +130,7 @@ class LumpedLeg:
         """Return whether the stable time step is long enough."""
         return bool(2 * _COURANT / self.highest_frequency > _SHORTEST_STEP * record.time_scale)
 
-    def tensions(self, record: PeriodicRecord) -> NDArray:
+    def tensions(self, record: PeriodicRecord) -> np.ndarray:
         """Return the tensions (times, 2, lines) [N] at the ends b and a, at `record.time()`."""
         time = record.time()
         substeps = math.ceil(time[1] * self.highest_frequency / (2 * _COURANT))
@@ -163,18 +166,18 @@ class LumpedLeg:
             tensions[:, sample] += self._weight_to_ends(position)
         return tensions[:, lead_in:].reshape(-1, 2, len(self.lines))[: len(time)]
 
-    def _stop_at_seabed(self, position: NDArray, velocity: NDArray, step: float) -> None:
+    def _stop_at_seabed(self, position: np.ndarray, velocity: np.ndarray, step: float) -> None:
         """Limit the downward velocities, so that no node passes the seabed in a time step [s]."""
         clearance = np.maximum(position[2] + self.system.depth, 0.0)
         velocity[2] = np.maximum(velocity[2], -clearance / step)
 
-    def _weight_to_ends(self, position: NDArray) -> NDArray:
+    def _weight_to_ends(self, position: np.ndarray) -> np.ndarray:
         """Return what half an element adds to the tensions (windows, 2, lines) at the ends."""
         rise = (self.difference @ position[2])[self.end_elements]
         half_weight = self.weight_per_length[self.end_elements, None] * rise / 2
         return np.moveaxis(half_weight, -1, 0) * [[1.0], [-1.0]]
 
-    def _static_shape(self, instants: NDArray) -> NDArray:
+    def _static_shape(self, instants: np.ndarray) -> np.ndarray:
         """Return the positions of the nodes on their catenaries, at indices of the record."""
         points = self.static.point_position[instants]
         spans = solve_spans(self.system, points)
@@ -184,7 +187,7 @@ class LumpedLeg:
         ]
         return np.concatenate([*inner, points[:, self.points]], axis=1).T.copy()
 
-    def _water_velocity(self, record: PeriodicRecord, position: NDArray) -> NDArray:
+    def _water_velocity(self, record: PeriodicRecord, position: np.ndarray) -> np.ndarray:
         """Return the velocity (3, nodes, times or 1) of waves and current at fixed positions."""
         system = self.system
         assert system.dynamics is not None
@@ -202,7 +205,9 @@ class LumpedLeg:
         return water + record.series(record.in_waves(transfer)).T.reshape(*position.shape, -1)
 
 
-def _node_fractions(system: MooringSystem, lines: NDArray, resting: NDArray) -> list[NDArray]:
+def _node_fractions(
+    system: MooringSystem, lines: np.ndarray, resting: np.ndarray
+) -> list[np.ndarray]:
     """Return the nodes of each line as fractions of its length, from end a.
 
     `resting` (lines,) is the least length on the seabed [m], which lies towards the anchor.

@@ -6,21 +6,20 @@ Source: Hall and Goupee (2015).
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import compiled
 
 
 @compiled
 def advance_nodes(
-    position: NDArray,
-    velocity: NDArray,
-    flow: NDArray,
-    ends: NDArray,
-    elements: NDArray,
-    nodes: NDArray,
+    position: np.ndarray,
+    velocity: np.ndarray,
+    flow: np.ndarray,
+    ends: np.ndarray,
+    elements: np.ndarray,
+    nodes: np.ndarray,
     step: float,
-    tension: NDArray,
+    tension: np.ndarray,
 ) -> None:
     """Add to the `velocity` of the nodes what their forces cause in one time step.
 

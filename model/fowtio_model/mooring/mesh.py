@@ -23,7 +23,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import attitude, rotation, skew
 from fowtio_model.environment.current import current_velocity
@@ -89,69 +88,69 @@ class Mesh:
         False if no equilibrium of a cable was found, which then has the shape of its catenary.
     """
 
-    lines: NDArray
-    points: NDArray
-    line: NDArray
-    arc: NDArray
-    position: NDArray
-    across: NDArray
-    axis: NDArray
-    tension: NDArray
-    axial: NDArray
-    seabed: NDArray
-    gap: NDArray
-    contact: NDArray
-    bending: NDArray
-    clamp_node: NDArray
-    clamp_joint: NDArray
-    clamp: NDArray
-    joint_stiffness: NDArray
+    lines: np.ndarray
+    points: np.ndarray
+    line: np.ndarray
+    arc: np.ndarray
+    position: np.ndarray
+    across: np.ndarray
+    axis: np.ndarray
+    tension: np.ndarray
+    axial: np.ndarray
+    seabed: np.ndarray
+    gap: np.ndarray
+    contact: np.ndarray
+    bending: np.ndarray
+    clamp_node: np.ndarray
+    clamp_joint: np.ndarray
+    clamp: np.ndarray
+    joint_stiffness: np.ndarray
     converged: bool = True
 
     @cached_property
-    def first(self) -> NDArray:
+    def first(self) -> np.ndarray:
         """First node (elements,) of each element; the next node is its second."""
         return np.flatnonzero(np.diff(self.line) == 0)
 
     @cached_property
-    def element_line(self) -> NDArray:
+    def element_line(self) -> np.ndarray:
         """The line (elements,) of each element."""
         return self.line[self.first]
 
     @cached_property
-    def ends(self) -> NDArray:
+    def ends(self) -> np.ndarray:
         """Nodes (len(lines), 2) at ends a and b."""
         return np.searchsorted(self.line, self.lines[:, None] + [0, 1]) - [0, 1]
 
     @cached_property
-    def unstretched(self) -> NDArray:
+    def unstretched(self) -> np.ndarray:
         """Length (elements,) of the elements [m]."""
         return np.diff(self.arc)[self.first]
 
     @cached_property
-    def stretched(self) -> NDArray:
+    def stretched(self) -> np.ndarray:
         """Distance (elements,) between the nodes of the elements [m]."""
         return np.linalg.norm(self._element_difference(self.position), axis=-1)
 
     @cached_property
-    def node_length(self) -> NDArray:
+    def node_length(self) -> np.ndarray:
         """Unstretched length of line that belongs to each of its nodes [m]."""
         return self._sum_on_nodes(self.unstretched / 2)
 
     @cached_property
-    def element_axes(self) -> NDArray:
+    def element_axes(self) -> np.ndarray:
         """Directions (3, elements, 3): normal to the element in the plane, across it, and along."""
         return _axes(self._element_difference(self.position), self.across[self.first])
 
     @cached_property
-    def node_axes(self) -> NDArray:
+    def node_axes(self) -> np.ndarray:
         """Directions (3, nodes, 3) of the nodes, as those of the elements."""
         return _axes(
             np.concatenate([self._sum_on_nodes(self.element_axes[2]), self.axis]), self.across
         )
 
     @cached_property
-    def hinges(self) -> tuple[NDArray, NDArray, NDArray]:
+    def hinges(self) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Nodes that resist bending, and the indices of what lies before and after them.
 
         Each side of such a node is an element, or a clamp that holds the direction of a cable's
@@ -169,13 +168,13 @@ class Mesh:
         return nodes, before[nodes], after[nodes]
 
     @property
-    def curvature(self) -> NDArray:
+    def curvature(self) -> np.ndarray:
         """Curvature vectors (hinges, 3) at the `hinges` [1/m]."""
         nodes, before, after = self.hinges
         tangent = np.r_[self.element_axes[2], self.clamp]
         return (tangent[after] - tangent[before]) / self.node_length[nodes, None]
 
-    def curvature_change(self, motions: NDArray) -> NDArray:
+    def curvature_change(self, motions: np.ndarray) -> np.ndarray:
         """Return the change (hinges, 3, motions) of the curvature at the nodes that resist bending.
 
         Each column of `motions` (nodes + joints, 3, motions) holds displacements of the nodes and
@@ -194,15 +193,15 @@ class Mesh:
         change = np.concatenate([element_change, clamp_change])
         return (change[after] - change[before]) / self.node_length[nodes, None, None]
 
-    def element_motion(self, motions: NDArray) -> NDArray:
+    def element_motion(self, motions: np.ndarray) -> np.ndarray:
         """Return the relative motion (3, elements, motions) of each element's ends, in its axes."""
         return (self.element_axes.swapaxes(0, 1) @ self._element_difference(motions)).swapaxes(0, 1)
 
-    def node_motion(self, motions: NDArray) -> NDArray:
+    def node_motion(self, motions: np.ndarray) -> np.ndarray:
         """Return the motion (3, nodes, motions) of the nodes in their axes."""
         return (self.node_axes.swapaxes(0, 1) @ motions[: len(self.position)]).swapaxes(0, 1)
 
-    def deformation(self, motions: NDArray) -> NDArray:
+    def deformation(self, motions: np.ndarray) -> np.ndarray:
         """Return the deformations (springs, motions) of elements, hinges, seabed and joints.
 
         Each column of `motions` (nodes + joints, 3, motions) holds displacements of the nodes and
@@ -217,7 +216,7 @@ class Mesh:
         return np.concatenate([part.reshape(-1, motions.shape[-1]) for part in parts])
 
     @cached_property
-    def springs(self) -> NDArray:
+    def springs(self) -> np.ndarray:
         """Stiffness (springs,) of the springs that represent the mesh, as ordered in `deformation`.
 
         These are T / L twice across each element, EA / L along it, EI times the node's length at
@@ -233,17 +232,17 @@ class Mesh:
         return np.concatenate([geometric, geometric, axial, bending, seabed, joints])
 
     @cached_property
-    def _joint_springs(self) -> tuple[NDArray, NDArray]:
+    def _joint_springs(self) -> tuple[np.ndarray, np.ndarray]:
         """Principal stiffnesses (joints, 3) [N m], made positive, and their axes (joints, 3, 3)."""
         stiffness, axes = np.linalg.eigh(self.joint_stiffness + self.joint_stiffness.mT)
         typical = np.abs(stiffness).max(initial=0.0) + (self.bending / self.node_length).max()
         typical += (self.tension * self.unstretched).min()
         return np.maximum(stiffness / 2, 0.0) + _SPIN * typical, axes
 
-    def _element_difference(self, values: NDArray) -> NDArray:
+    def _element_difference(self, values: np.ndarray) -> np.ndarray:
         return values[self.first + 1] - values[self.first]
 
-    def _sum_on_nodes(self, values: NDArray) -> NDArray:
+    def _sum_on_nodes(self, values: np.ndarray) -> np.ndarray:
         out = np.zeros((len(self.line), *values.shape[1:]))
         out[self.first] += values
         out[self.first + 1] += values
@@ -265,8 +264,8 @@ class Coordinates:
         For each three of the others: its point, and whether they are rotations.
     """
 
-    motions: NDArray
-    axes: NDArray
+    motions: np.ndarray
+    axes: np.ndarray
     inner: int
     free: int
     prescribed: list[tuple[int, bool]]
@@ -275,12 +274,12 @@ class Coordinates:
 class _LineNodes(NamedTuple):
     """Fraction of the length, position [m] and tension [N] at the nodes of one line."""
 
-    fraction: NDArray
-    position: NDArray
-    tension: NDArray
+    fraction: np.ndarray
+    position: np.ndarray
+    tension: np.ndarray
 
 
-def weighted_product(left: NDArray, weight: NDArray, right: NDArray) -> NDArray:
+def weighted_product(left: np.ndarray, weight: np.ndarray, right: np.ndarray) -> np.ndarray:
     """Return leftᵀ diag(weight) right, by sparse products if the matrices are large."""
     if min(left.shape[1], right.shape[1]) < _SPARSE:
         return left.T @ (weight[:, None] * right)
@@ -289,7 +288,7 @@ def weighted_product(left: NDArray, weight: NDArray, right: NDArray) -> NDArray:
     ).toarray()
 
 
-def solve_combined(factors: NDArray, matrices: NDArray, loads: NDArray) -> NDArray:
+def solve_combined(factors: np.ndarray, matrices: np.ndarray, loads: np.ndarray) -> np.ndarray:
     """Solve (Σ_j factors[i, j] matrices[j]) x = loads[i] for each system i.
 
     `factors` is (systems, terms), and `matrices` is (terms, coordinates, coordinates). The loads
@@ -326,7 +325,7 @@ def leg_meshes(
     Cables have a bending stiffness, and get a finer mesh near clamps and touchdown points.
     """
 
-    def nodes_at(fractions: NDArray) -> list[_LineNodes]:
+    def nodes_at(fractions: np.ndarray) -> list[_LineNodes]:
         positions, tensions = spans.profile(fractions)
         return list(map(_LineNodes, fractions, positions, tensions, strict=True))
 
@@ -347,7 +346,7 @@ def leg_meshes(
     return legs
 
 
-def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray, NDArray]:
+def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the coefficients of Morison's equation, lumped at the nodes of a mesh.
 
     The three results are the mass with added mass [kg], the force per acceleration of the water
@@ -358,7 +357,7 @@ def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray
     dynamics = system.dynamics
     assert dynamics is not None
 
-    def lumped(normal: NDArray, axial: NDArray, of_points: NDArray) -> NDArray:
+    def lumped(normal: np.ndarray, axial: np.ndarray, of_points: np.ndarray) -> np.ndarray:
         """Return nodal values from values per length of the lines, and those of connect points."""
         on_lines = np.array([normal, axial])[:, mesh.line] * mesh.node_length
         on_points = of_points[mesh.points].T * np.ones((2, 1))  # a single value serves for both
@@ -377,7 +376,7 @@ def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray
     return mass + added, displaced + added, system.density / 2 * drag_area
 
 
-def _axes(along: NDArray, across: NDArray) -> NDArray:
+def _axes(along: np.ndarray, across: np.ndarray) -> np.ndarray:
     """Return orthonormal axes (3, count, 3): normal to both vectors, nearest `across`, `along`."""
     along = along / np.linalg.norm(along, axis=-1, keepdims=True)
     parallel = np.abs((across * along).sum(axis=-1, keepdims=True)) > 0.99
@@ -389,7 +388,7 @@ def _axes(along: NDArray, across: NDArray) -> NDArray:
 # --- nodes and coordinates ------------------------------------------------------------------------
 
 
-def _catenary_fractions(touchdown: NDArray) -> NDArray:
+def _catenary_fractions(touchdown: np.ndarray) -> np.ndarray:
     """Return the nodes (ELEMENTS + 1,) of a line without bending, as fractions of its length.
 
     `touchdown` (2,) bounds the part on the seabed. A catenary is most curved where it leaves the
@@ -417,7 +416,7 @@ def _catenary_fractions(touchdown: NDArray) -> NDArray:
     return np.interp(numbers, elements_before, fractions)
 
 
-def _graded_fractions(system: MooringSystem, spans: Spans) -> NDArray:
+def _graded_fractions(system: MooringSystem, spans: Spans) -> np.ndarray:
     """Return the nodes (lines, nodes) of cables, as fractions of the length.
 
     They resolve the boundary layers of length √(EI / T) at clamps and touchdown points. At a
@@ -451,8 +450,12 @@ def _graded_fractions(system: MooringSystem, spans: Spans) -> NDArray:
 
 
 def _seabed_gap(
-    system: MooringSystem, spans: Spans, line: NDArray, fraction: NDArray, position: NDArray
-) -> tuple[NDArray, NDArray]:
+    system: MooringSystem,
+    spans: Spans,
+    line: np.ndarray,
+    fraction: np.ndarray,
+    position: np.ndarray,
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the seabed's normal (nodes, 3) under nodes, and their height along it [m].
 
     Each node has the index of its `line`, a `fraction` of that line's length, and a `position`.
@@ -477,8 +480,8 @@ def _catenary_mesh(
     system: MooringSystem,
     state: MooringState,
     spans: Spans,
-    lines: NDArray,
-    points: NDArray,
+    lines: np.ndarray,
+    points: np.ndarray,
     nodes: list[_LineNodes],
 ) -> Mesh:
     """Return the mesh of a leg on its catenaries, without joints.
@@ -525,7 +528,7 @@ def _catenary_mesh(
 
 
 def _coordinates(
-    system: MooringSystem, position: NDArray, mesh: Mesh, axes: NDArray, joints: NDArray
+    system: MooringSystem, position: np.ndarray, mesh: Mesh, axes: np.ndarray, joints: np.ndarray
 ) -> Coordinates:
     """Return the coordinates of a leg, in which the nodes at one point or body move together.
 
@@ -604,7 +607,9 @@ def _with_joints(
     return mesh, coordinates
 
 
-def _geometric_joint_stiffness(system: MooringSystem, spans: Spans, position: NDArray) -> NDArray:
+def _geometric_joint_stiffness(
+    system: MooringSystem, spans: Spans, position: np.ndarray
+) -> np.ndarray:
     """Return the rotational stiffness (points, 3, 3) [N m] that mean forces give to the points.
 
     The force F on a point is its own load, such as weight, plus the pull of the lines that end
@@ -620,8 +625,12 @@ def _geometric_joint_stiffness(system: MooringSystem, spans: Spans, position: ND
 
 
 def _clamp_tangents(
-    system: MooringSystem, state: MooringState, point: NDArray, clamp: NDArray, tangent: NDArray
-) -> NDArray:
+    system: MooringSystem,
+    state: MooringState,
+    point: np.ndarray,
+    clamp: np.ndarray,
+    tangent: np.ndarray,
+) -> np.ndarray:
     """Return the directions (clamps, 3) that clamps hold in a static state.
 
     Each direction at zero offset, `clamp`, rotates with the floater or free body of its `point`. A
@@ -692,8 +701,8 @@ def _equilibrium(
 
 
 def _spring_forces(
-    mesh: Mesh, stretch: NDArray, deformation: NDArray, total_step: NDArray
-) -> NDArray:
+    mesh: Mesh, stretch: np.ndarray, deformation: np.ndarray, total_step: np.ndarray
+) -> np.ndarray:
     """Return the forces (springs,) in the `springs` of a mesh whose elements have a `stretch` [m].
 
     The mesh does not store the rotations of its joints. They follow from the `total_step` of its
@@ -707,7 +716,7 @@ def _spring_forces(
     return mesh.springs * np.concatenate([*deflections, joint_rotation])
 
 
-def _displaced_mesh(mesh: Mesh, displacement: NDArray, tension: NDArray) -> Mesh:
+def _displaced_mesh(mesh: Mesh, displacement: np.ndarray, tension: np.ndarray) -> Mesh:
     """Return a mesh after a displacement (nodes + joints, 3) [m, rad], with a new tension [N]."""
     node_count = len(mesh.position)
     translation, joint_rotation = displacement[:node_count], displacement[node_count:]
@@ -721,7 +730,7 @@ def _displaced_mesh(mesh: Mesh, displacement: NDArray, tension: NDArray) -> Mesh
     )
 
 
-def _rest_lengths(system: MooringSystem, mesh: Mesh) -> NDArray:
+def _rest_lengths(system: MooringSystem, mesh: Mesh) -> np.ndarray:
     """Return the lengths (elements,) [m] at which the elements' axial springs have no tension.
 
     A strain curve is replaced by its tangent, whose strain at zero tension adds to the length.
@@ -737,8 +746,8 @@ def _rest_lengths(system: MooringSystem, mesh: Mesh) -> NDArray:
 
 
 def _current_drag(
-    system: MooringSystem, mesh: Mesh, motions: NDArray, sideways: NDArray
-) -> tuple[NDArray | float, NDArray | float]:
+    system: MooringSystem, mesh: Mesh, motions: np.ndarray, sideways: np.ndarray
+) -> tuple[np.ndarray | float, np.ndarray | float]:
     """Return the drag of the current on the coordinates of a mesh, and its Jacobian matrix.
 
     Per unit of each coordinate, `motions` (nodes + joints, 3, coordinates) is the motion of the

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import about_axis, frozen
 from fowtio_model.describe import brief_repr
@@ -79,18 +79,18 @@ class LineDynamics:
         zero offset. They turn with the point. An end with a zero vector is pinned.
     """
 
-    drag: NDArray
-    axial_drag: NDArray
-    added_mass: NDArray
-    axial_added_mass: NDArray
-    damping: NDArray
+    drag: np.ndarray
+    axial_drag: np.ndarray
+    added_mass: np.ndarray
+    axial_added_mass: np.ndarray
+    damping: np.ndarray
     in_waves: bool = True
-    bending_stiffness: NDArray = _ZEROS
-    dynamic_stiffness: NDArray = _ZEROS
-    stiffness_per_tension: NDArray = _ZEROS
-    creep_damping: NDArray = _ZEROS
-    clamp: NDArray = _ZEROS
-    by_ratio: NDArray = _ZEROS
+    bending_stiffness: np.ndarray = _ZEROS
+    dynamic_stiffness: np.ndarray = _ZEROS
+    stiffness_per_tension: np.ndarray = _ZEROS
+    creep_damping: np.ndarray = _ZEROS
+    clamp: np.ndarray = _ZEROS
+    by_ratio: np.ndarray = _ZEROS
 
     __repr__ = brief_repr
 
@@ -104,12 +104,12 @@ class LineDynamics:
                 object.__setattr__(self, name, frozen(np.zeros(shape) if value is None else value))
 
     @property
-    def viscoelastic(self) -> NDArray:
+    def viscoelastic(self) -> np.ndarray:
         """Which lines (..., lines) are viscoelastic ropes."""
         return (self.dynamic_stiffness > 0) | (self.stiffness_per_tension > 0)
 
 
-def usual_dynamics(mass_per_length: NDArray, diameter: NDArray) -> LineDynamics:
+def usual_dynamics(mass_per_length: np.ndarray, diameter: np.ndarray) -> LineDynamics:
     """Return the dynamics of chains, or of ropes where the line is lighter than steel.
 
     The diameter is that of the displaced volume: 1.8 times the nominal one of a chain. If it would
@@ -211,30 +211,30 @@ class MooringSystem:
 
     point_names: tuple[str, ...]
     point_kind: tuple[str, ...]
-    position: NDArray
+    position: np.ndarray
     line_names: tuple[str, ...]
-    end_a: NDArray
-    end_b: NDArray
-    length: NDArray
-    mass_per_length: NDArray
-    diameter: NDArray
-    axial_stiffness: NDArray
-    seabed_friction: NDArray
+    end_a: np.ndarray
+    end_b: np.ndarray
+    length: np.ndarray
+    mass_per_length: np.ndarray
+    diameter: np.ndarray
+    axial_stiffness: np.ndarray
+    seabed_friction: np.ndarray
     depth: float
     gravity: float
     density: float
-    seabed_offset: NDArray = _ZEROS
-    point_mass: NDArray = _ZEROS
-    point_volume: NDArray = _ZEROS
-    point_force: NDArray = _ZEROS
+    seabed_offset: np.ndarray = _ZEROS
+    point_mass: np.ndarray = _ZEROS
+    point_volume: np.ndarray = _ZEROS
+    point_force: np.ndarray = _ZEROS
     dynamics: LineDynamics | None = None
-    floater_origin: NDArray = field(default_factory=lambda: np.zeros((1, 3)))
-    floater_heading: NDArray = _ZEROS
-    point_floater: NDArray = _ZEROS
-    point_body: NDArray = _ZEROS
-    point_drag: NDArray = _ZEROS
-    point_added_mass: NDArray = _ZEROS
-    point_axis: NDArray = _ZEROS
+    floater_origin: np.ndarray = field(default_factory=lambda: np.zeros((1, 3)))
+    floater_heading: np.ndarray = _ZEROS
+    point_floater: np.ndarray = _ZEROS
+    point_body: np.ndarray = _ZEROS
+    point_drag: np.ndarray = _ZEROS
+    point_added_mass: np.ndarray = _ZEROS
+    point_axis: np.ndarray = _ZEROS
     strain_curves: tuple[StrainCurve | None, ...] = ()
     bathymetry: Bathymetry | None = None
     current: Current | None = None
@@ -297,21 +297,21 @@ class MooringSystem:
         return {}
 
     @cached_property
-    def weight_per_length(self) -> NDArray:
+    def weight_per_length(self) -> np.ndarray:
         """Submerged weight per length (..., lines) [N/m], negative for a buoyant line."""
         return frozen(
             (self.mass_per_length - self.density * np.pi / 4 * self.diameter**2) * self.gravity
         )
 
     @cached_property
-    def point_load(self) -> NDArray:
+    def point_load(self) -> np.ndarray:
         """Force on the points (points, 3) [N]: external force plus buoyancy minus weight."""
         load = np.array(self.point_force)
         load[..., 2] += (self.density * self.point_volume - self.point_mass) * self.gravity
         return frozen(load)
 
     @property
-    def cables(self) -> NDArray:
+    def cables(self) -> np.ndarray:
         """Which lines (lines,) of one design have a bending stiffness."""
         if self.dynamics is None:
             return np.zeros(len(self.line_names), dtype=bool)
@@ -330,26 +330,26 @@ class MooringSystem:
         return np.broadcast_shapes(self.position.shape[:-2], *lines)
 
     @cached_property
-    def points(self) -> dict[str, NDArray]:
+    def points(self) -> dict[str, np.ndarray]:
         """Indices of the points by kind, and under "single" of connect points outside bodies."""
         kind = np.array(self.point_kind, dtype=object)
         out = {name: np.flatnonzero(kind == name) for name in _POINT_KINDS}
         return out | {"single": np.flatnonzero((kind == "connect") & (self.point_body == 0))}
 
     @cached_property
-    def vessel_axes(self) -> NDArray:
+    def vessel_axes(self) -> np.ndarray:
         """Axes (fairleads, 3, 3) of the floater of each vessel point, at zero offset."""
         heading = self.floater_heading[self.point_floater[self.points["vessel"]]]
         return about_axis(heading, 2)
 
     @cached_property
-    def bodies(self) -> list[NDArray]:
+    def bodies(self) -> list[np.ndarray]:
         """Indices of the points of each free body."""
         numbers = np.unique(self.point_body[self.point_body > 0])
         return [np.flatnonzero(self.point_body == number) for number in numbers]
 
     @cached_property
-    def owner(self) -> NDArray:
+    def owner(self) -> np.ndarray:
         """The point (points,) that stands for each point: itself, or the first of its free body."""
         out = np.arange(len(self.point_names))
         for body in self.bodies:
@@ -357,12 +357,12 @@ class MooringSystem:
         return out
 
     @cached_property
-    def ends(self) -> NDArray:
+    def ends(self) -> np.ndarray:
         """Indices (lines, 2) of the points at both ends of the lines."""
         return np.stack([self.end_a, self.end_b], axis=-1)
 
     @cached_property
-    def legs(self) -> list[tuple[NDArray, NDArray]]:
+    def legs(self) -> list[tuple[np.ndarray, np.ndarray]]:
         """Indices of lines and connect points of each leg.
 
         A leg consists of the lines that are joined by connect points and free bodies.
@@ -384,7 +384,7 @@ class MooringSystem:
         ]
 
     @cached_property
-    def reversed_lines(self) -> NDArray:
+    def reversed_lines(self) -> np.ndarray:
         """Which lines (lines,) have end b nearer to an anchor than end a, counted in lines."""
         # Each pass extends the shortest paths from the anchors by one line (Bellman-Ford).
         count = np.where(np.array(self.point_kind) == "fixed", 0.0, np.inf)
@@ -393,19 +393,19 @@ class MooringSystem:
         return count[self.end_b] < count[self.end_a]
 
     @cached_property
-    def point_seabed_offset(self) -> NDArray:
+    def point_seabed_offset(self) -> np.ndarray:
         """The largest `seabed_offset` (..., points) of the lines at each point, at least 0 m."""
         attached = (self.ends == np.arange(len(self.point_names))[:, None, None]).any(axis=-1)
         return np.where(attached, self.seabed_offset[..., None, :], 0.0).max(axis=-1, initial=0)
 
-    def depth_at(self, position: NDArray) -> NDArray:
+    def depth_at(self, position: np.ndarray) -> np.ndarray:
         """Return the water depth (...) [m] at positions (..., 3)."""
         if self.bathymetry is None:
             return np.full(position.shape[:-1], self.depth)
         return self.bathymetry.at(position)[0]
 
 
-def _component_labels(vertices: int, tails: NDArray, heads: NDArray) -> NDArray:
+def _component_labels(vertices: int, tails: np.ndarray, heads: np.ndarray) -> np.ndarray:
     """Return for each vertex of a graph the lowest vertex of its connected component.
 
     Edge k joins the vertices `tails[k]` and `heads[k]`.
@@ -436,7 +436,7 @@ def at_water_level(system: MooringSystem, level: float) -> MooringSystem:
     )
 
 
-def loaded_fairleads(system: MooringSystem) -> NDArray:
+def loaded_fairleads(system: MooringSystem) -> np.ndarray:
     """Return the indices of the vessel points that have a mass or a volume."""
     vessel = system.points["vessel"]
     return vessel[(system.point_mass[vessel] != 0) | (system.point_volume[vessel] != 0)]
@@ -444,7 +444,7 @@ def loaded_fairleads(system: MooringSystem) -> NDArray:
 
 def subsystem(
     system: MooringSystem, lines: ArrayLike, carried: ArrayLike = ()
-) -> tuple[MooringSystem, NDArray]:
+) -> tuple[MooringSystem, np.ndarray]:
     """Return the system of some lines of one design, and the indices of its floaters.
 
     `lines` are indices into the lines of `system`. The result keeps only the points, free bodies
@@ -567,12 +567,12 @@ def _check_floaters(system: MooringSystem) -> None:
         )
 
 
-def named_points(system: MooringSystem, points: NDArray) -> str:
+def named_points(system: MooringSystem, points: np.ndarray) -> str:
     """Return the names of points for a message, each once."""
     return "point " + ", ".join(str(system.point_names[i]) for i in np.unique(points))
 
 
-def refuse_lines(system: MooringSystem, bad: NDArray, problem: str) -> None:
+def refuse_lines(system: MooringSystem, bad: np.ndarray, problem: str) -> None:
     """Raise ValueError with the names of the marked lines (..., lines)."""
     if bad.any():
         marked = np.unique(bad.nonzero()[-1])

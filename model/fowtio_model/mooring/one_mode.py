@@ -15,7 +15,6 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.mooring.network import MooringSystem
 from fowtio_model.mooring.spans import solve_spans
@@ -47,12 +46,12 @@ class LegMode(NamedTuple):
         The parts of that force in the tensions at the fairlead and at the anchor of each line.
     """
 
-    spring: NDArray
-    mass: NDArray
-    drag: NDArray
-    rope_spring: NDArray
-    relaxation: NDArray
-    share: NDArray
+    spring: np.ndarray
+    mass: np.ndarray
+    drag: np.ndarray
+    rope_spring: np.ndarray
+    relaxation: np.ndarray
+    share: np.ndarray
 
 
 def leg_mode(leg: MooringSystem, state: MooringForces) -> LegMode:
@@ -98,13 +97,13 @@ def leg_mode(leg: MooringSystem, state: MooringForces) -> LegMode:
     )
 
 
-def _tensions(state: MooringForces) -> NDArray:
+def _tensions(state: MooringForces) -> np.ndarray:
     return np.stack([state.fairlead_tension, state.anchor_tension], axis=-1)
 
 
 def _mass_and_drag(
-    leg: MooringSystem, shape: NDArray, mode: NDArray, of_points: NDArray
-) -> tuple[NDArray, NDArray]:
+    leg: MooringSystem, shape: np.ndarray, mode: np.ndarray, of_points: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return Σ m φ² [kg] and Σ ½ ρ Cd A |φ|³ [kg/m] over the lines and their connect points.
 
     `shape` (..., lines, parts, 3) has the positions along the lines, and `mode` their displacements
@@ -120,7 +119,7 @@ def _mass_and_drag(
     along = np.abs(np.vecdot(middle, tangent))
     across = np.linalg.norm(np.cross(middle, tangent), axis=-1)
 
-    def integral(per_length: NDArray, values: NDArray) -> NDArray:
+    def integral(per_length: np.ndarray, values: np.ndarray) -> np.ndarray:
         return values.mean(axis=-1) @ (per_length * leg.length)
 
     water = leg.density * np.pi / 4 * leg.diameter**2

@@ -8,7 +8,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 from fowtio_model.describe import brief_repr
@@ -31,8 +30,8 @@ class StrainCurve:
         They do not rise from zero.
     """
 
-    strain: NDArray
-    tension: NDArray
+    strain: np.ndarray
+    tension: np.ndarray
 
     __repr__ = brief_repr
 
@@ -42,7 +41,7 @@ class StrainCurve:
         if len(self.strain) < 2 or both[:, 0].any() or not np.all(np.diff(both) > 0):
             raise ValueError("strain and tension of a curve must both rise from zero")
 
-    def tangent(self, one: NDArray, other: NDArray) -> tuple[NDArray, NDArray]:
+    def tangent(self, one: np.ndarray, other: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the straight line that fits a rope with these two end tensions (...) [N].
 
         It has the mean strain and the mean slope of the curve between them.
@@ -72,13 +71,13 @@ class StrainCurve:
 
 
 def complex_stiffness(
-    omega: NDArray,
-    static: NDArray,
-    dynamic: NDArray,
-    stiffening: NDArray,
-    damping: NDArray,
-    creep_damping: NDArray,
-) -> NDArray:
+    omega: np.ndarray,
+    static: np.ndarray,
+    dynamic: np.ndarray,
+    stiffening: np.ndarray,
+    damping: np.ndarray,
+    creep_damping: np.ndarray,
+) -> np.ndarray:
     """Return the axial stiffness EA [N] of viscoelastic ropes at frequencies [rad/s].
 
     Two spring-dashpot pairs act in series. The first spring has the dynamic stiffness, and both

@@ -14,7 +14,6 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import about_axis, freeze
 from fowtio_model.describe import brief_repr
@@ -42,9 +41,9 @@ class Bathymetry:
         The shapes differ, or the coordinates do not ascend.
     """
 
-    x: NDArray
-    y: NDArray
-    depth: NDArray
+    x: np.ndarray
+    y: np.ndarray
+    depth: np.ndarray
     axes: tuple[float, float, float] = (0.0, 0.0, 0.0)
 
     __repr__ = brief_repr
@@ -54,7 +53,7 @@ class Bathymetry:
         if np.any(np.diff(self.x) <= 0) or np.any(np.diff(self.y) <= 0):
             raise ValueError("the coordinates of a bathymetry must ascend")
 
-    def at(self, position: NDArray) -> tuple[NDArray, NDArray]:
+    def at(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the depth (...) [m] and its gradient (..., 2) at positions (..., 2 or 3)."""
         origin = self.axes[:2]
         position = position[..., :2] @ self._to_grid.T + origin  # x and y in the axes of the grid
@@ -63,7 +62,7 @@ class Bathymetry:
         j, weight_y, d_weight_y = _linear_weights(self.y, position[..., 1])
         corners = self.depth[j[..., :, None], i[..., None, :]]
 
-        def weighted(rows: NDArray, columns: NDArray) -> NDArray:
+        def weighted(rows: np.ndarray, columns: np.ndarray) -> np.ndarray:
             return (rows[..., :, None] * corners * columns[..., None, :]).sum(axis=(-1, -2))
 
         gradient = np.stack(
@@ -77,11 +76,11 @@ class Bathymetry:
         return replace(self, axes=(x, y, self.axes[2] + heading))
 
     @property
-    def _to_grid(self) -> NDArray:
+    def _to_grid(self) -> np.ndarray:
         return about_axis(self.axes[2], 2)[:2, :2]
 
 
-def _linear_weights(grid: NDArray, at: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _linear_weights(grid: np.ndarray, at: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return indices, weights and derivatives of the weights (..., 2) of a linear interpolation."""
     upper = np.searchsorted(grid, at, side="right")
     index = np.clip(np.stack([upper - 1, upper], axis=-1), 0, len(grid) - 1)
@@ -104,12 +103,12 @@ class Contact(NamedTuple):
         Rise of the seabed from a to b [rad].
     """
 
-    tension: NDArray
-    hanging: NDArray
-    angle: NDArray
+    tension: np.ndarray
+    hanging: np.ndarray
+    angle: np.ndarray
 
     @property
-    def pull(self) -> NDArray:
+    def pull(self) -> np.ndarray:
         """Horizontal and vertical components (2, 2, ...) of the tension at ends a and b."""
         weight = np.array([-self.hanging[0], self.hanging[1]])
         horizontal, vertical = self.tension * np.cos(self.angle), self.tension * np.sin(self.angle)
@@ -117,12 +116,12 @@ class Contact(NamedTuple):
 
 
 def solve_contact(
-    distance: NDArray,
-    clearance: NDArray,
-    angle: NDArray,
-    e: NDArray,
-    friction: NDArray,
-    suspended: NDArray,
+    distance: np.ndarray,
+    clearance: np.ndarray,
+    angle: np.ndarray,
+    e: np.ndarray,
+    friction: np.ndarray,
+    suspended: np.ndarray,
 ) -> Contact:
     """Return touchdown tensions and hanging lengths of heavy lines (...) on a sloping seabed.
 
@@ -165,13 +164,13 @@ def solve_contact(
 
 
 def _resting(
-    distance: NDArray,
-    clearance: NDArray,
-    angle: NDArray,
-    e: NDArray,
-    friction: NDArray,
-    guess: NDArray,
-) -> tuple[NDArray, NDArray]:
+    distance: np.ndarray,
+    clearance: np.ndarray,
+    angle: np.ndarray,
+    e: np.ndarray,
+    friction: np.ndarray,
+    guess: np.ndarray,
+) -> tuple[np.ndarray, np.ndarray]:
     """Return touchdown tensions and hanging lengths (2, lines) of lines that rest on a slope.
 
     Such a line lies on the seabed, with a hanging part at either end. The unknown, `pull`, is the
@@ -217,8 +216,8 @@ def _resting(
 
 
 def _reach(
-    tension_b: NDArray, heights: NDArray, angle: NDArray, e: NDArray, loss: NDArray
-) -> tuple[NDArray, NDArray, NDArray]:
+    tension_b: np.ndarray, heights: np.ndarray, angle: np.ndarray, e: np.ndarray, loss: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the distance that a line spans along a slope, given one touchdown tension.
 
     The ends are at `heights` (2, ...) above the seabed, and end b is the higher. From its touchdown
@@ -251,8 +250,8 @@ def _reach(
 
 
 def _hanging(
-    tension: NDArray, height: NDArray, angle: NDArray, e: NDArray
-) -> tuple[NDArray, NDArray]:
+    tension: np.ndarray, height: np.ndarray, angle: np.ndarray, e: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the unstretched length of a hanging part, and the distance it spans along a slope.
 
     It leaves the slope tangentially with a `tension`, and ends at a `height` normal to it.
@@ -276,7 +275,9 @@ def _hanging(
     return length, x * cosine + z * sine
 
 
-def _arc(h: NDArray, v: NDArray, length: NDArray, e: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _arc(
+    h: np.ndarray, v: np.ndarray, length: np.ndarray, e: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the span x, z and the final tension of a catenary that begins with forces h, v."""
     first, last = np.hypot(h, v), np.hypot(h, v + length)
     x = h * (np.arcsinh((v + length) / h) - np.arcsinh(v / h) + e * length)
@@ -284,8 +285,8 @@ def _arc(h: NDArray, v: NDArray, length: NDArray, e: NDArray) -> tuple[NDArray, 
 
 
 def contact_profile(
-    contact: Contact, x: NDArray, e: NDArray, part: NDArray
-) -> tuple[NDArray, NDArray, NDArray]:
+    contact: Contact, x: np.ndarray, e: np.ndarray, part: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return x, z from end a and the tension (..., points) along lines that rest on a slope.
 
     `part` (..., points) are fractions of the length, x (...) is the horizontal distance of the

@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.environment.current import current_velocity
 from fowtio_model.mooring.catenary import EndForces, LineState, line_profile, solve_lines
@@ -55,33 +54,33 @@ class Spans:
     """
 
     lines: LineState
-    ends: NDArray
-    resting: NDArray
-    basis: NDArray
-    span: tuple[NDArray, NDArray]
-    length: NDArray
-    stiffness: NDArray
-    friction: NDArray
-    force: NDArray
-    floor: NDArray
+    ends: np.ndarray
+    resting: np.ndarray
+    basis: np.ndarray
+    span: tuple[np.ndarray, np.ndarray]
+    length: np.ndarray
+    stiffness: np.ndarray
+    friction: np.ndarray
+    force: np.ndarray
+    floor: np.ndarray
     contact: Contact | None = None
 
     @property
-    def sloping(self) -> NDArray:
+    def sloping(self) -> np.ndarray:
         """Which lines (..., lines) rest on a seabed that is given by a bathymetry."""
         if self.contact is None:
             return np.zeros(self.span[0].shape, dtype=bool)
         return (self.contact.hanging.sum(axis=0) < 1) & (self.lines.weight > 0)
 
     @property
-    def touchdown(self) -> NDArray:
+    def touchdown(self) -> np.ndarray:
         """Parts of the length (..., lines, 2) from end a to both ends of what is on the seabed."""
         if self.contact is None:
             return self.lines.touchdown / self.length[..., None]
         lower, upper = self.contact.hanging
         return self.sloping[..., None] * np.stack([lower, 1 - upper], axis=-1)
 
-    def plane_profile(self, part: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    def plane_profile(self, part: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return shape and tension (..., lines, points) of the lines in their vertical planes.
 
         `part` locates the points as fractions of the unstretched length. The results are their
@@ -106,7 +105,7 @@ class Spans:
             np.where(sloping, scaled_tension * weight[..., None], tension),
         )
 
-    def profile(self, part: NDArray) -> tuple[NDArray, NDArray]:
+    def profile(self, part: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return positions (..., lines, points, 3) [m] and tension [N] at length fractions."""
         x, z, tension = self.plane_profile(part)
         along, up = self.basis[..., None, :, 0], self.basis[..., None, :, 1]
@@ -114,7 +113,7 @@ class Spans:
 
 
 def solve_spans(
-    system: MooringSystem, position: NDArray, start: LineState | EndForces | None = None
+    system: MooringSystem, position: np.ndarray, start: LineState | EndForces | None = None
 ) -> Spans:
     """Solve the lines between positions (..., points, 3) [m], optionally from a solution nearby."""
     ends = position[..., system.ends, :]
@@ -126,7 +125,7 @@ def solve_spans(
     return _solve(system, ends, resting, start)
 
 
-def span_gradient(system: MooringSystem, spans: Spans) -> NDArray:
+def span_gradient(system: MooringSystem, spans: Spans) -> np.ndarray:
     """Return d(forces on both ends) / d(their positions) (..., lines, 6, 6) [N/m]."""
     if system.bathymetry is None and system.flow is None:
         return _analytic_gradient(spans.lines, spans.basis, rise=spans.span[1])
@@ -142,7 +141,9 @@ def span_gradient(system: MooringSystem, spans: Spans) -> NDArray:
     return gradient.reshape(*gradient.shape[:-3], 6, 6)
 
 
-def cylinder_drag(velocity: NDArray, axis: NDArray, normal: NDArray, axial: NDArray) -> NDArray:
+def cylinder_drag(
+    velocity: np.ndarray, axis: np.ndarray, normal: np.ndarray, axial: np.ndarray
+) -> np.ndarray:
     """Return the drag (..., 3) [N] for factors ½ ρ Cd A (...) across and along unit axes."""
     along = (velocity * axis).sum(axis=-1, keepdims=True)
     across = velocity - along * axis
@@ -150,7 +151,7 @@ def cylinder_drag(velocity: NDArray, axis: NDArray, normal: NDArray, axial: NDAr
     return normal[..., None] * speed * across + axial[..., None] * np.abs(along) * along * axis
 
 
-def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
+def omitted_tension(system: MooringSystem, spans: Spans) -> np.ndarray:
     """Return the relative tension (lines,) that the first-order drag of a current leaves out.
 
     A drag across the plane of a line adds to its sag in second order. The estimate is that of a
@@ -177,7 +178,7 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     return side_drag**2 / (2 * weight**2 + 24 * mean_tension**3 / spans.stiffness)
 
 
-def _tangents_and_heights(position: NDArray) -> tuple[NDArray, NDArray]:
+def _tangents_and_heights(position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return unit tangents and middle heights z [m] of the elements between nodes (..., nodes, 3).
 
     An element without length has a zero tangent.
@@ -187,13 +188,16 @@ def _tangents_and_heights(position: NDArray) -> tuple[NDArray, NDArray]:
     return tangent, position[..., 1:, 2] - chord[..., 2] / 2
 
 
-def _seabed_height(system: MooringSystem, ends: NDArray) -> NDArray:
+def _seabed_height(system: MooringSystem, ends: np.ndarray) -> np.ndarray:
     """Return z (..., lines, 2) [m] of the seabed under the ends (..., lines, 2, 3) of lines."""
     return -system.depth_at(ends) - system.seabed_offset[..., None]
 
 
 def _solve(
-    system: MooringSystem, ends: NDArray, resting: NDArray, start: LineState | EndForces | None
+    system: MooringSystem,
+    ends: np.ndarray,
+    resting: np.ndarray,
+    start: LineState | EndForces | None,
 ) -> Spans:
     """Solve lines between `ends` (..., lines, 2, 3), with their strain curves and the current.
 
@@ -220,7 +224,7 @@ def _solve(
     return spans if system.flow is None else _in_current(system, spans)
 
 
-def _plane_axes(chord: NDArray, horizontal_span: NDArray) -> NDArray:
+def _plane_axes(chord: np.ndarray, horizontal_span: np.ndarray) -> np.ndarray:
     """Return the axes (..., 3, 3) of the vertical planes through chords (..., 3).
 
     The columns are along, up and across. A vertical chord gets the x-z plane.
@@ -238,10 +242,10 @@ def _plane_axes(chord: NDArray, horizontal_span: NDArray) -> NDArray:
 
 def _catenaries(
     system: MooringSystem,
-    ends: NDArray,
-    resting: NDArray,
-    strain: NDArray,
-    stiffness: NDArray,
+    ends: np.ndarray,
+    resting: np.ndarray,
+    strain: np.ndarray,
+    stiffness: np.ndarray,
     start: LineState | EndForces | None,
 ) -> Spans:
     """Solve lines in still water whose strain is `strain` + tension / `stiffness`.
@@ -284,12 +288,12 @@ def _catenaries(
     return spans if system.bathymetry is None else _on_slope(spans, height)
 
 
-def _end_forces(pull: NDArray, basis: NDArray) -> NDArray:
+def _end_forces(pull: np.ndarray, basis: np.ndarray) -> np.ndarray:
     """Return the global forces (..., lines, 2, 3) on the ends from [[H_a, H_b], [V_a, V_b]]."""
     return np.moveaxis(pull, (0, 1), (-1, -2)) * [[1], [-1]] @ basis[..., :2].mT
 
 
-def _analytic_gradient(lines: LineState, basis: NDArray, rise: NDArray) -> NDArray:
+def _analytic_gradient(lines: LineState, basis: np.ndarray, rise: np.ndarray) -> np.ndarray:
     """Return d(forces on both ends) / d(their positions) (..., lines, 6, 6) over a flat seabed.
 
     `basis` has the axes of the plane of each line, and `rise` is the height of end b above end a.
@@ -317,7 +321,7 @@ def _analytic_gradient(lines: LineState, basis: NDArray, rise: NDArray) -> NDArr
     return gradient
 
 
-def _on_slope(spans: Spans, height: NDArray) -> Spans:
+def _on_slope(spans: Spans, height: np.ndarray) -> Spans:
     """Return suspended lines, with those that would cross a sloping seabed laid on it.
 
     `height` (..., lines, 2) is that of their ends above the seabed [m].
@@ -371,7 +375,7 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
     return replace(spans, force=spans.force + np.stack([at_a, at_b], axis=-2))
 
 
-def _node_fractions(touchdown: NDArray) -> NDArray:
+def _node_fractions(touchdown: np.ndarray) -> np.ndarray:
     """Return length fractions (..., 3 parts, nodes) that divide each part of a line evenly.
 
     The grounded part lies between the fractions `touchdown` (..., 2), with a hanging part on either
@@ -384,8 +388,8 @@ def _node_fractions(touchdown: NDArray) -> NDArray:
 
 
 def _element_flexibility(
-    spans: Spans, length: NDArray, tangent: NDArray, node_tension: NDArray
-) -> NDArray:
+    spans: Spans, length: np.ndarray, tangent: np.ndarray, node_tension: np.ndarray
+) -> np.ndarray:
     """Return the flexibility (..., lines, parts, elements, 3, 3) [m/N] of straight line elements.
 
     It is L / EA along the unit `tangent` of an element, and L / T across it. L is its `length`
@@ -400,7 +404,9 @@ def _element_flexibility(
     return flexibility
 
 
-def _redundant_forces(spans: Spans, flexibility: NDArray, drag: NDArray) -> tuple[NDArray, NDArray]:
+def _redundant_forces(
+    spans: Spans, flexibility: np.ndarray, drag: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the forces (..., lines, 3) [N] in hanging parts a and b that keep the ends in place.
 
     The elements (..., lines, parts, elements) each have a `flexibility` (3, 3) [m/N]. The `drag`
@@ -423,7 +429,7 @@ def _redundant_forces(spans: Spans, flexibility: NDArray, drag: NDArray) -> tupl
     return redundant[..., [x, y, z_a]], redundant[..., [x, y, z_b]]
 
 
-def _drag_per_length(system: MooringSystem, z: NDArray, tangent: NDArray) -> NDArray:
+def _drag_per_length(system: MooringSystem, z: np.ndarray, tangent: np.ndarray) -> np.ndarray:
     """Return the current's drag (..., lines, parts, elements, 3) [N/m] at heights z [m].
 
     It is ½ ρ D Cd |u| u for the flow u across the unit `tangent` of a line, plus ½ ρ π D Cd |u| u

@@ -22,7 +22,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import attitude, attitude_rate, rotation, skew
 from fowtio_model.describe import brief_repr
@@ -66,16 +66,16 @@ class MooringForces:
         Position of all points in fixed axes [m].
     """
 
-    offset: NDArray
-    force: NDArray
-    fairlead_tension: NDArray
-    anchor_tension: NDArray
-    fairlead_horizontal: NDArray
-    fairlead_vertical: NDArray
-    anchor_horizontal: NDArray
-    anchor_vertical: NDArray
-    grounded_length: NDArray
-    point_position: NDArray
+    offset: np.ndarray
+    force: np.ndarray
+    fairlead_tension: np.ndarray
+    anchor_tension: np.ndarray
+    fairlead_horizontal: np.ndarray
+    fairlead_vertical: np.ndarray
+    anchor_horizontal: np.ndarray
+    anchor_vertical: np.ndarray
+    grounded_length: np.ndarray
+    point_position: np.ndarray
 
     __repr__ = brief_repr
 
@@ -84,7 +84,7 @@ class MooringForces:
             value.setflags(write=False)
 
     @property
-    def anchor_uplift_angle(self) -> NDArray:
+    def anchor_uplift_angle(self) -> np.ndarray:
         """Angle of the line above the horizontal at end a (..., lines) [rad]."""
         return np.arctan2(self.anchor_vertical, self.anchor_horizontal)
 
@@ -101,9 +101,9 @@ class MooringState(MooringForces):
         d(tension) / d(offset) [N/m, N/rad].
     """
 
-    stiffness: NDArray
-    tension_gradient: NDArray
-    anchor_tension_gradient: NDArray
+    stiffness: np.ndarray
+    tension_gradient: np.ndarray
+    anchor_tension_gradient: np.ndarray
 
 
 def tension_names(count: int, numbers: Iterable[int] = ()) -> tuple[str, ...]:
@@ -155,7 +155,7 @@ def mooring_forces(
     offset: ArrayLike,
     near: MooringForces | None = None,
     imbalance: float = _ROUNDING,
-    start: NDArray | None = None,
+    start: np.ndarray | None = None,
 ) -> MooringForces:
     """Return forces and tensions at offsets (..., dofs), without the costly derivatives.
 
@@ -174,7 +174,7 @@ def _solve_network(
     start: ArrayLike | None,
     near: MooringForces | None,
     imbalance: float = _ROUNDING,
-) -> tuple[MooringForces, NDArray, Spans, NDArray | None]:
+) -> tuple[MooringForces, np.ndarray, Spans, np.ndarray | None]:
     """Solve the lines at offsets (..., dofs), with all connect points in equilibrium.
 
     The search begins at the point positions `start` and at the line forces of `near`. It ends when
@@ -217,8 +217,8 @@ def _solve_network(
 
 
 def force_offset_curve(
-    system: MooringSystem, heading: float, mean_offsets: Sequence[NDArray]
-) -> tuple[NDArray, NDArray, MooringState]:
+    system: MooringSystem, heading: float, mean_offsets: Sequence[np.ndarray]
+) -> tuple[np.ndarray, np.ndarray, MooringState]:
     """Return the restoring force of a mooring system against a horizontal offset.
 
     The curve reaches 1.5 times the largest mean offset and at least a twentieth of the water depth,
@@ -258,7 +258,7 @@ def force_offset_curve(
     return np.zeros(1), -state.force @ direction, state
 
 
-def uplift_angles(system: MooringSystem, state: MooringState) -> NDArray:
+def uplift_angles(system: MooringSystem, state: MooringState) -> np.ndarray:
     """Return the angle (..., lines, 2) [rad] at which each line rises from an anchor at its ends.
 
     Either end, a ("anchor") or b ("fairlead"), can be anchored. An end that is not has NaN.
@@ -273,7 +273,7 @@ def uplift_angles(system: MooringSystem, state: MooringState) -> NDArray:
 
 def line_profiles(
     system: MooringSystem, state: MooringState, n: int = 101
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return shape and tension along all lines, equally spaced in unstretched length from end a.
 
     Returns
@@ -286,7 +286,7 @@ def line_profiles(
     return solve_spans(system, state.point_position).profile(np.linspace(0, 1, n))
 
 
-def point_rotations(system: MooringSystem, position: NDArray) -> NDArray:
+def point_rotations(system: MooringSystem, position: np.ndarray) -> np.ndarray:
     """Return the rotations (..., points, 3, 3) of the points of free bodies.
 
     Each is the rotation that best maps the body's points from `system.position` to `position`
@@ -301,12 +301,12 @@ def point_rotations(system: MooringSystem, position: NDArray) -> NDArray:
     return rotations
 
 
-def point_axes(system: MooringSystem, position: NDArray) -> NDArray:
+def point_axes(system: MooringSystem, position: np.ndarray) -> np.ndarray:
     """Return the axes (..., points, 3) of the points at positions (..., points, 3)."""
     return (point_rotations(system, position) @ system.point_axis[..., None])[..., 0]
 
 
-def point_loads(system: MooringSystem, position: NDArray) -> NDArray:
+def point_loads(system: MooringSystem, position: np.ndarray) -> np.ndarray:
     """Return weight, buoyancy, external force and current drag (..., points, 3) [N] on points."""
     if system.flow is None:
         return system.point_load
@@ -320,19 +320,19 @@ def point_loads(system: MooringSystem, position: NDArray) -> NDArray:
 # --- kinematics -----------------------------------------------------------------------------------
 
 
-def _floaters(system: MooringSystem) -> NDArray:
+def _floaters(system: MooringSystem) -> np.ndarray:
     """Return the index of the floater of each vessel point."""
     return system.point_floater[system.points["vessel"]]
 
 
-def _vessel_arms(system: MooringSystem, offset: NDArray) -> NDArray:
+def _vessel_arms(system: MooringSystem, offset: np.ndarray) -> np.ndarray:
     """Return the lever arms (..., fairleads, 3) about the displaced floaters, in fixed axes."""
     angles = offset.reshape(*offset.shape[:-1], -1, 6)[..., 3:]
     axes = system.vessel_axes @ attitude(angles)[..., _floaters(system), :, :]
     return (axes @ system.position[..., system.points["vessel"], :, None])[..., 0]
 
 
-def vessel_motion(system: MooringSystem, offset: NDArray) -> NDArray:
+def vessel_motion(system: MooringSystem, offset: np.ndarray) -> np.ndarray:
     """Return the displacement (..., fairleads, 3, dofs) of the fairleads per unit of each motion.
 
     It is the derivative of their position in fixed axes, at the floaters' `offset` (..., dofs).
@@ -352,11 +352,11 @@ def vessel_motion(system: MooringSystem, offset: NDArray) -> NDArray:
 
 def _positions(
     system: MooringSystem,
-    offset: NDArray,
-    arm: NDArray,
+    offset: np.ndarray,
+    arm: np.ndarray,
     batch: tuple[int, ...],
     start: ArrayLike | None,
-) -> NDArray:
+) -> np.ndarray:
     """Return the positions (*batch, points, 3) from which the search for equilibrium starts.
 
     Fairleads lie at their lever `arm` from the displaced floaters. Connect points are taken from
@@ -374,12 +374,12 @@ def _positions(
     return position
 
 
-def _arms(position: NDArray, body: NDArray) -> NDArray:
+def _arms(position: np.ndarray, body: np.ndarray) -> np.ndarray:
     """Return the positions (..., points, 3) of the points of a body, from their centroid."""
     return position[..., body, :] - position[..., body, :].mean(axis=-2, keepdims=True)
 
 
-def _body_coordinates(system: MooringSystem) -> Iterator[tuple[NDArray, slice, slice, float]]:
+def _body_coordinates(system: MooringSystem) -> Iterator[tuple[np.ndarray, slice, slice, float]]:
     """Yield each free body's points, coordinates of translation and of rotation, and size [m]."""
     for k, body in enumerate(system.bodies):
         first = 3 * len(system.points["single"]) + 6 * k
@@ -387,7 +387,7 @@ def _body_coordinates(system: MooringSystem) -> Iterator[tuple[NDArray, slice, s
         yield body, slice(first, first + 3), slice(first + 3, first + 6), size or 1.0
 
 
-def _free_motion(system: MooringSystem, position: NDArray) -> NDArray:
+def _free_motion(system: MooringSystem, position: np.ndarray) -> np.ndarray:
     """Return d(position) / d(free coordinates) (..., points, 3, free).
 
     The free coordinates are three translations for each single connect point, then six motions for
@@ -403,7 +403,7 @@ def _free_motion(system: MooringSystem, position: NDArray) -> NDArray:
     return jacobian
 
 
-def _moved(system: MooringSystem, position: NDArray, step: NDArray) -> NDArray:
+def _moved(system: MooringSystem, position: np.ndarray, step: np.ndarray) -> np.ndarray:
     """Return the positions after a step (..., free) of the free coordinates.
 
     The step has three translations for each single connect point, then six motions for each free
@@ -419,7 +419,9 @@ def _moved(system: MooringSystem, position: NDArray, step: NDArray) -> NDArray:
     return moved
 
 
-def _on_seabed(system: MooringSystem, position: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _on_seabed(
+    system: MooringSystem, position: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Lift the connect points that have sunk into the seabed onto it, except those of free bodies.
 
     Returns
@@ -448,7 +450,7 @@ def _on_seabed(system: MooringSystem, position: NDArray) -> tuple[NDArray, NDArr
     return lifted, normal, penetration
 
 
-def _sliding(motion: NDArray, normal: NDArray) -> NDArray:
+def _sliding(motion: np.ndarray, normal: np.ndarray) -> np.ndarray:
     """Return motions (..., points, 3, free) in which the points on the seabed stay on it."""
     out = np.array(motion)
     out[..., 2, :] -= np.einsum("...i,...if->...f", normal, motion)
@@ -459,7 +461,10 @@ def _sliding(motion: NDArray, normal: NDArray) -> NDArray:
 
 
 def _point_equilibrium(
-    system: MooringSystem, position: NDArray, near: LineState | EndForces | None, imbalance: float
+    system: MooringSystem,
+    position: np.ndarray,
+    near: LineState | EndForces | None,
+    imbalance: float,
 ) -> _Balance:
     """Move the connect points to their equilibrium; the caller checks whether it was reached.
 
@@ -509,8 +514,8 @@ def _point_equilibrium(
 
 
 def _is_improvement(
-    system: MooringSystem, step: NDArray, force: NDArray, new_force: NDArray
-) -> NDArray:
+    system: MooringSystem, step: np.ndarray, force: np.ndarray, new_force: np.ndarray
+) -> np.ndarray:
     """Return whether a step of the connect points goes downhill in energy or lowers the imbalance.
 
     `force` and `new_force` (..., coordinates) are the unbalanced forces before and after the step.
@@ -524,7 +529,7 @@ def _is_improvement(
     return improved
 
 
-def _next_damping(damping: NDArray, accepted: NDArray, stiffness: NDArray) -> NDArray:
+def _next_damping(damping: np.ndarray, accepted: np.ndarray, stiffness: np.ndarray) -> np.ndarray:
     """Return the damping (...) of the next Newton step: less if the last was accepted, else more.
 
     A damping that is negligible beside the `stiffness` (..., coordinates, coordinates) falls to
@@ -536,15 +541,17 @@ def _next_damping(damping: NDArray, accepted: NDArray, stiffness: NDArray) -> ND
     return np.where(accepted, lowered, raised)
 
 
-def _max_norm(vector: NDArray) -> NDArray:
+def _max_norm(vector: np.ndarray) -> np.ndarray:
     return np.abs(vector).max(-1)
 
 
-def _mean_diagonal(matrix: NDArray) -> NDArray:
+def _mean_diagonal(matrix: np.ndarray) -> np.ndarray:
     return np.abs(np.diagonal(matrix, axis1=-2, axis2=-1)).mean(axis=-1)
 
 
-def _damped_step(force: NDArray, stiffness: NDArray, damping: NDArray, limit: NDArray) -> NDArray:
+def _damped_step(
+    force: np.ndarray, stiffness: np.ndarray, damping: np.ndarray, limit: np.ndarray
+) -> np.ndarray:
     """Return the Newton step of the free coordinates, shortened to their limits (free,).
 
     The free coordinates are those of connect points and free bodies. The step solves
@@ -582,7 +589,7 @@ class _Balance:
     """
 
     def __init__(
-        self, system: MooringSystem, position: NDArray, near: LineState | EndForces | None
+        self, system: MooringSystem, position: np.ndarray, near: LineState | EndForces | None
     ):
         """Solve the lines, and sum the unbalanced forces on the free coordinates.
 
@@ -609,7 +616,7 @@ class _Balance:
         """Return whether no force exceeds a fraction of its scale."""
         return bool(np.all(_max_norm(self.force) <= imbalance * self.scale))
 
-    def stiffness(self) -> NDArray:
+    def stiffness(self) -> np.ndarray:
         """Return -d(force) / d(free coordinates) (..., free, free)."""
         system, motion, normal = self.system, self.motion, self.normal
         rate = _sum_on_points(
@@ -620,12 +627,12 @@ class _Balance:
 
 def _free_stiffness(
     system: MooringSystem,
-    position: NDArray,
-    motion: NDArray,
-    normal: NDArray,
-    force: NDArray,
-    force_jacobian: NDArray,
-) -> NDArray:
+    position: np.ndarray,
+    motion: np.ndarray,
+    normal: np.ndarray,
+    force: np.ndarray,
+    force_jacobian: np.ndarray,
+) -> np.ndarray:
     """Return -d(force on the free coordinates) / d(coordinates) (..., free, coordinates).
 
     The free coordinates are the motions of connect points and free bodies. A body's rotations are
@@ -666,7 +673,7 @@ def _free_stiffness(
 
 
 def _check_converged(
-    system: MooringSystem, position: NDArray, force: NDArray, scale: NDArray
+    system: MooringSystem, position: np.ndarray, force: np.ndarray, scale: np.ndarray
 ) -> None:
     """Raise ValueError with the points out of equilibrium, or with bodies below the seabed.
 
@@ -714,21 +721,23 @@ def _check_reach(system: MooringSystem, spans: Spans) -> None:
         )
 
 
-def _end_force_jacobian(system: MooringSystem, spans: Spans, point_jacobian: NDArray) -> NDArray:
+def _end_force_jacobian(
+    system: MooringSystem, spans: Spans, point_jacobian: np.ndarray
+) -> np.ndarray:
     """Return the Jacobian (..., lines, 2, 3, coordinates) of the end forces, by the chain rule."""
     ends = point_jacobian[..., system.ends, :, :]
     gradient = span_gradient(system, spans)
     return (gradient @ ends.reshape(*ends.shape[:-3], 6, -1)).reshape(ends.shape)
 
 
-def _sum_on_points(system: MooringSystem, at_ends: NDArray) -> NDArray:
+def _sum_on_points(system: MooringSystem, at_ends: np.ndarray) -> np.ndarray:
     """Sum vectors (..., lines, 2, 3, columns) at line ends to (..., points, 3, columns)."""
     incidence = np.eye(len(system.point_names))[:, system.ends.ravel()]
     sums = incidence @ at_ends.reshape(*at_ends.shape[:-4], system.ends.size, -1)
     return sums.reshape(*sums.shape[:-1], 3, -1)
 
 
-def _line_forces(system: MooringSystem, spans: Spans) -> NDArray:
+def _line_forces(system: MooringSystem, spans: Spans) -> np.ndarray:
     """Return the forces (..., points, 3) of the lines on all points."""
     return _sum_on_points(system, spans.force[..., None])[..., 0]
 
@@ -737,7 +746,7 @@ def _line_forces(system: MooringSystem, spans: Spans) -> NDArray:
 
 
 def _loads(
-    system: MooringSystem, offset: NDArray, arm: NDArray, position: NDArray, spans: Spans
+    system: MooringSystem, offset: np.ndarray, arm: np.ndarray, position: np.ndarray, spans: Spans
 ) -> MooringForces:
     """Return the end tensions of solved lines, and the resultant on each floater.
 
@@ -768,7 +777,11 @@ def _loads(
 
 
 def _with_derivatives(
-    system: MooringSystem, loads: MooringForces, arm: NDArray, spans: Spans, normal: NDArray | None
+    system: MooringSystem,
+    loads: MooringForces,
+    arm: np.ndarray,
+    spans: Spans,
+    normal: np.ndarray | None,
 ) -> MooringState:
     """Add stiffness and tension gradients to the results of `_solve_network`.
 
@@ -814,7 +827,7 @@ def _with_derivatives(
     )
 
 
-def _tension_gradient(force: NDArray, d_force: NDArray) -> NDArray:
+def _tension_gradient(force: np.ndarray, d_force: np.ndarray) -> np.ndarray:
     """Return the gradient (..., dofs) of the tension |F| at the end of a line; zero if it is slack.
 
     It is the component of `d_force` (..., 3, dofs) along the `force` F (..., 3).
@@ -824,7 +837,7 @@ def _tension_gradient(force: NDArray, d_force: NDArray) -> NDArray:
     return (tangent[..., None, :] @ d_force)[..., 0, :]
 
 
-def _sum_on_floaters(system: MooringSystem, force: NDArray, moment: NDArray) -> NDArray:
+def _sum_on_floaters(system: MooringSystem, force: np.ndarray, moment: np.ndarray) -> np.ndarray:
     """Sum global forces and moments (..., fairleads, 3, columns) to loads (..., dofs, columns)."""
     to_floater_axes = system.vessel_axes.mT
     floater = _floaters(system)
@@ -835,7 +848,7 @@ def _sum_on_floaters(system: MooringSystem, force: NDArray, moment: NDArray) -> 
     return np.concatenate(by_floater, axis=-2)
 
 
-def _static_condensation(stiffness: NDArray) -> NDArray:
+def _static_condensation(stiffness: np.ndarray) -> np.ndarray:
     """Return d(platform and free coordinates) / d(platform coordinates) (..., dofs + free, dofs).
 
     `stiffness` (..., free, dofs + free) is [K_fp, K_ff]. The free coordinates stay in equilibrium,
@@ -852,7 +865,7 @@ def _static_condensation(stiffness: NDArray) -> NDArray:
     )
 
 
-def fairlead_forces(mooring: MooringSystem, state: MooringForces) -> NDArray:
+def fairlead_forces(mooring: MooringSystem, state: MooringForces) -> np.ndarray:
     """Return the forces (..., lines, 3) [N] of solved lines on their fairleads.
 
     They are in fixed axes. The horizontal part points from the fairlead towards the anchor.

@@ -13,7 +13,6 @@ from typing import Any, Self
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 from scipy.fft import irfft, rfft
 
 from fowtio_model.dynamics.dofs import PLATFORM
@@ -47,25 +46,27 @@ class SecondOrderYaw(Force, LinearisedForce):
         stacked: Any = QuasiStaticMooring.stack([design.mooring for design in designs])
         return cls(stacked)
 
-    def linearise(self, position: NDArray, excitation: Excitation) -> LinearTerms | LinearisedForce:
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
         """Return the force, which holds for Gaussian motions."""
         return LinearTerms() if excitation.regular else self
 
-    def terms(self, coefficients: NDArray) -> LinearTerms:
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
         """Return the PSD as that of an incoherent force."""
         return LinearTerms(residual_psd=yaw_spectra(coefficients))
 
-    def update(self, motion: Motion, coefficients: None) -> NDArray:
+    def update(self, motion: Motion, coefficients: None) -> np.ndarray:
         """Return the PSD (cases, frequencies) of the moment."""
         covariance = np.einsum("bikn,bjkn->bnij", motion.displacement, motion.displacement.conj())
         by_case = zip(self.quadratic_form(motion.mean), covariance, strict=True)
         return np.array([product_spectrum(*one, motion.omega) for one in by_case])
 
-    def residual(self, motion: Motion, coefficients: NDArray) -> NDArray:
+    def residual(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
         """Return zeros."""
         return np.zeros(len(motion.mean))
 
-    def quadratic_form(self, mean: NDArray) -> NDArray:
+    def quadratic_form(self, mean: np.ndarray) -> np.ndarray:
         """Return Q (cases, 6, 6) of the moment xᵀ Q x of motions x about positions (cases, 6)."""
         system = self.mooring.system
         step = _STEP / self.mooring.scale
@@ -79,12 +80,12 @@ class SecondOrderYaw(Force, LinearisedForce):
         return state.tension_gradient[0].mT @ arm_gradient
 
 
-def yaw_spectra(psd: NDArray) -> NDArray:
+def yaw_spectra(psd: np.ndarray) -> np.ndarray:
     """Return the cross spectra (..., 6, 6) of the platform's loads for the PSD of a yaw moment."""
     return np.multiply.outer(psd, np.diag([0, 0, 0, 0, 0, 1 + 0j]))
 
 
-def product_spectrum(form: NDArray, covariance: NDArray, omega: NDArray) -> NDArray:
+def product_spectrum(form: np.ndarray, covariance: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return the one-sided PSD (frequencies,) of xᵀ Q x about its mean, for Gaussian x.
 
     `form` is Q (d, d), and `covariance` (frequencies, d, d) holds the cross spectra of x integrated

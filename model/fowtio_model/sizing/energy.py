@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import HOURS_PER_YEAR
 
@@ -36,10 +36,10 @@ class Finance:
 class PowerCurve:
     """Power over the wind speed: ascending wind speeds [m/s], and the power at each [W]."""
 
-    wind_speed: NDArray
-    power: NDArray
+    wind_speed: np.ndarray
+    power: np.ndarray
 
-    def at(self, wind_speed: ArrayLike) -> NDArray:
+    def at(self, wind_speed: ArrayLike) -> np.ndarray:
         """Return the power (...) [W]; below the curve it falls with the cube of the wind speed."""
         wind = np.asarray(wind_speed, dtype=float)
         lowest = self.wind_speed[0]
@@ -53,7 +53,7 @@ def yearly_energy(
     probability: ArrayLike,
     pitch: ArrayLike,
     shaft_tilt: float = 0.0,
-) -> NDArray:
+) -> np.ndarray:
     """Return the energy of a year [MWh].
 
     The power follows from the wind speed along the shaft. The curve already includes the shaft
@@ -76,7 +76,9 @@ def yearly_energy(
     return HOURS_PER_YEAR * 1e-6 * (power * np.asarray(probability)).sum(axis=-1)
 
 
-def levelised_cost(cost: ArrayLike, energy: ArrayLike, finance: Finance, years: float) -> NDArray:
+def levelised_cost(
+    cost: ArrayLike, energy: ArrayLike, finance: Finance, years: float
+) -> np.ndarray:
     """Return the levelised cost of energy [EUR/MWh].
 
     Parameters

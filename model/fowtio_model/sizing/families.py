@@ -15,7 +15,6 @@ from functools import partial
 from itertools import pairwise
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import even_angles
 from fowtio_model.sizing.hull import Hull, Member
@@ -28,7 +27,7 @@ SQUARE_DRAG = 2.2  # DNV-RP-C205, appendix E
 KEEL_AXIAL_DRAG = 2 * 1.12  # disc across the flow (DNV-RP-C205, appendix E), as HydroDyn's AxCd
 
 
-def ring(radius: float, elevation: float, count: int, first: float = np.pi) -> NDArray:
+def ring(radius: float, elevation: float, count: int, first: float = np.pi) -> np.ndarray:
     """Return points (count, 3) evenly spaced around the tower axis, from an azimuth [rad]."""
     angle = first + even_angles(count)
     x, y = np.round([np.cos(angle), np.sin(angle)], 14)  # 0 and 0.5 exactly
@@ -137,7 +136,7 @@ def _braces(size: dict[str, float]) -> Iterator[Member]:
     low = size["plate_height"] / 2 - draft  # elevations of the lower and upper pontoons
     high = size["central_freeboard"]
 
-    def between_columns(gap: float, elevation: float) -> tuple[NDArray, NDArray]:
+    def between_columns(gap: float, elevation: float) -> tuple[np.ndarray, np.ndarray]:
         """Return starts and ends of tubes between adjacent columns, a `gap` from their axes."""
         first = around(radius, elevation)
         to_next = np.roll(first, -1, axis=0) - first
@@ -364,7 +363,9 @@ def cylinder(
     return Member(name=name, start=start, end=end, diameter=diameter, drag=drag)
 
 
-def _tubes(name: str, starts: NDArray, ends: NDArray, diameter: float, wall: float) -> list[Member]:
+def _tubes(
+    name: str, starts: np.ndarray, ends: np.ndarray, diameter: float, wall: float
+) -> list[Member]:
     """Return numbered members with open ends between points (points, 3)."""
     tube = partial(Member, part="Braces", diameter=diameter, drag=BRACE_DRAG, wall=wall)
     return [

@@ -13,7 +13,6 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.rigid_body import RigidBody
 from fowtio_model.hull.elastic import ElasticHull
@@ -43,7 +42,7 @@ _SAME_JOINT = 0.1  # of the diameter; shorter beams would only make the equation
 _CONTACT = 0.05  # m; members with a smaller gap are attached to each other
 
 
-def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: NDArray) -> ElasticHull:
+def hull_with_frame(hull: Hull, platform: RigidBody, tower_base: np.ndarray) -> ElasticHull:
     """Return a hull as beams with the walls of its members. The beams are numbered from 1.
 
     The masses on the frame add up to the `platform`, the hull with its ballast. The tower stands on
@@ -98,7 +97,7 @@ class _Span:
             count = max(count, min(_TANK_BEAMS, most))
         return np.linspace(0.0, 1.0, int(count) + 1).tolist()
 
-    def joint_near(self, point: NDArray) -> NDArray:
+    def joint_near(self, point: np.ndarray) -> np.ndarray:
         """Return the joint (3,) at which a point is attached; add a station if none is close."""
         along = nearest_fraction(self.part, point)
         nearest = min(self.stations, key=lambda station: abs(station - along))
@@ -131,17 +130,17 @@ def _spans(hull: Hull) -> Iterator[_Span]:
         yield from (_Span(member, part, density, is_loaded) for part in parts)
 
 
-def _nearest(spans: Sequence[_Span], point: NDArray) -> _Span:
+def _nearest(spans: Sequence[_Span], point: np.ndarray) -> _Span:
     """Return the span whose axis is nearest to a point (3,)."""
     parts = [span.part for span in spans]
     return spans[parts.index(nearest_member(parts, point))]
 
 
-def _links(hull: Hull, spans: Sequence[_Span]) -> Iterator[NDArray]:
+def _links(hull: Hull, spans: Sequence[_Span]) -> Iterator[np.ndarray]:
     """Yield the ends (2, 3) of the rigid links that join the spans, and add their stations."""
     ranked = sorted(hull.members, key=hull.rank)
 
-    def joint_on(member: Member, point: NDArray) -> NDArray:
+    def joint_on(member: Member, point: np.ndarray) -> np.ndarray:
         own = [span for span in spans if span.member.name == member.name]
         return _nearest(own or spans, point).joint_near(point)
 
@@ -162,7 +161,7 @@ def _links(hull: Hull, spans: Sequence[_Span]) -> Iterator[NDArray]:
             yield np.array([joint_on(second, centre), joint_on(first, centre)])
 
 
-def _contacts(ranked: Sequence[Member]) -> Iterator[tuple[Member, Member, NDArray]]:
+def _contacts(ranked: Sequence[Member]) -> Iterator[tuple[Member, Member, np.ndarray]]:
     """Yield the pairs of members that touch, in order of precedence, and the centre (3,) of it.
 
     A contact beside a third member that has precedence and touches both is part of that joint.
@@ -190,7 +189,7 @@ class _FrameParts:
     joints: dict[tuple[float, ...], int] = field(default_factory=dict)
     beams: list[Beam] = field(default_factory=list)
 
-    def index(self, point: NDArray) -> int:
+    def index(self, point: np.ndarray) -> int:
         """Return the index of the joint at a point, which is added unless one lies within 1 mm."""
         known = np.reshape(list(self.joints), (-1, 3))
         same = np.flatnonzero(np.linalg.norm(known - point, axis=1) < 1e-3)
@@ -198,7 +197,9 @@ class _FrameParts:
             return int(same[0])
         return self.joints.setdefault(tuple(point.round(6) + 0.0), len(self.joints))
 
-    def add(self, ends: NDArray, sections: list[BeamSection], part: Member | None = None) -> None:
+    def add(
+        self, ends: np.ndarray, sections: list[BeamSection], part: Member | None = None
+    ) -> None:
         """Add a beam of a member, or a link, between two points (2, 3) unless it has no length."""
         first, last = map(self.index, ends)
         is_repeated = not part and any({first, last} == set(beam.joints) for beam in self.beams)

@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.rigid_body import RigidBody, joined
 from fowtio_model.hull.elastic import AttachedMass
@@ -28,7 +27,7 @@ _ON_AXIS = 0.01  # m
 _INERTIA_TOLERANCE = 1e-4  # by which the walls alone may exceed the inertia of the platform
 
 
-def shell_density(member: Member, parts: Sequence[Member], steel: NDArray) -> float:
+def shell_density(member: Member, parts: Sequence[Member], steel: np.ndarray) -> float:
     """Return the density [kg/m³] of the beams of a member, whose `steel` has moments (4, 4).
 
     It includes the outfitting. It is lower if the shell is buried where the axis is not.
@@ -38,7 +37,7 @@ def shell_density(member: Member, parts: Sequence[Member], steel: NDArray) -> fl
     return min(nominal, max(steel[3, 3], 0.0) / volume) if volume else nominal
 
 
-def _shells(member: Member, parts: Sequence[Member]) -> NDArray:
+def _shells(member: Member, parts: Sequence[Member]) -> np.ndarray:
     """Return the moments (4, 4) of the volume of the walls of those parts that become beams."""
     if not (beams := [part for part in parts if not part.is_plate]):
         return np.zeros((4, 4))
@@ -75,14 +74,14 @@ def joint_masses(hull: Hull, frame: BeamFrame, platform: RigidBody) -> tuple[Att
     )
 
 
-def moments_of(body: RigidBody) -> NDArray:
+def moments_of(body: RigidBody) -> np.ndarray:
     """Return the mass moments (4, 4) of a rigid body."""
     point = np.append(body.centre, 1.0)
     spread = np.trace(body.inertia) / 2 * np.eye(3) - body.inertia
     return body.mass * np.outer(point, point) + np.pad(spread, (0, 1))
 
 
-def _plates(hull: Hull) -> Iterator[NDArray]:
+def _plates(hull: Hull) -> Iterator[np.ndarray]:
     """Yield the moments (4, 4) of the steel that the beams lack, as plates at their ends."""
     for member, steel in zip(hull.members, hull.steel, strict=True):
         parts = hull.clear_parts(member)
@@ -100,13 +99,15 @@ def _plates(hull: Hull) -> Iterator[NDArray]:
                 yield mass * face / face[3, 3]
 
 
-def _carrier(ranked: Sequence[Member], point: NDArray) -> Member:
+def _carrier(ranked: Sequence[Member], point: np.ndarray) -> Member:
     """Return the first member that contains a point (3,), or else that with the nearest axis."""
     containing = (member for member in ranked if inside([member], point[None], 1e-3)[0])
     return next(containing, None) or nearest_member(ranked, point)
 
 
-def _shared_among_joints(body: NDArray, member: Member, joints: NDArray) -> tuple[NDArray, NDArray]:
+def _shared_among_joints(
+    body: np.ndarray, member: Member, joints: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Cut a body of moments (4, 4) into slices, halfway between the joints on a member's axis.
 
     Returns the indices of these joints, and the moments (joints, 4, 4) of their slices. The body
@@ -135,7 +136,7 @@ def _shared_among_joints(body: NDArray, member: Member, joints: NDArray) -> tupl
     return on_axis, mass * widths * moments
 
 
-def _mapped_onto(bodies: NDArray, required: NDArray, whole: NDArray) -> NDArray:
+def _mapped_onto(bodies: np.ndarray, required: np.ndarray, whole: np.ndarray) -> np.ndarray:
     """Move and scale bodies (n, 4, 4) as little as possible, so that they have `required` moments.
 
     The change is slight, unless the hull file states the centre of mass or the inertia. The affine
@@ -157,14 +158,14 @@ def _mapped_onto(bodies: NDArray, required: NDArray, whole: NDArray) -> NDArray:
     return new_mass / mass * affine @ bodies @ affine.T
 
 
-def _central(moments: NDArray) -> tuple[float, NDArray, NDArray]:
+def _central(moments: np.ndarray) -> tuple[float, np.ndarray, np.ndarray]:
     """Return the mass, the centre (3,) and the covariance (3, 3) of mass moments (4, 4)."""
     mass = moments[3, 3]
     centre = moments[3, :3] / mass
     return mass, centre, moments[:3, :3] / mass - np.outer(centre, centre)
 
 
-def _power(matrix: NDArray, exponent: float) -> NDArray:
+def _power(matrix: np.ndarray, exponent: float) -> np.ndarray:
     """Return a power of a symmetric matrix, whose negative eigenvalues count as nearly zero."""
     values, vectors = np.linalg.eigh(matrix)
     return vectors * np.maximum(values, 1e-12) ** exponent @ vectors.T

@@ -15,7 +15,6 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import even_angles
 from fowtio_model.dynamics.rigid_body import RigidBody
@@ -176,12 +175,12 @@ class Hull:
     """
 
     members: tuple[Member, ...]
-    fairleads: NDArray
-    tower_base: NDArray | None = None
+    fairleads: np.ndarray
+    tower_base: np.ndarray | None = None
     ballast_density: float = CONCRETE_DENSITY
     compartment_size: float = COMPARTMENT_SIZE
     bulkhead_wall: float | None = None
-    openings: NDArray | None = None
+    openings: np.ndarray | None = None
     family: str = ""
     dimensions: Mapping[str, float] = field(default_factory=dict)
 
@@ -220,7 +219,7 @@ class Hull:
         radii = np.array([radius for _, _, radius in self.waterline_circles])
         return int(np.count_nonzero(radii > _BRACE * radii.max(initial=0.0))) > 1
 
-    def column_radius(self, points: NDArray) -> NDArray:
+    def column_radius(self, points: np.ndarray) -> np.ndarray:
         """Return the waterline radius [m] of the round column nearest to points (points, 3)."""
         is_round = not any(column.sides for column in self.columns)
         return panel_radius(points, self.waterline_circles) * is_round
@@ -230,12 +229,12 @@ class Hull:
         return not member.upright
 
     @property
-    def deck_points(self) -> NDArray:
+    def deck_points(self) -> np.ndarray:
         """Air-gap points (points, 3) [m]: tops of the members at the surface, and below decks."""
         members = [member for member in self.members if not member.hole]
         at_surface = [m for m in members if m.bottom <= 0 < _corners(m)[0, 2]]
         widest_brace = _BRACE * max((member.diameter for member in at_surface), default=0.0)
-        points: list[NDArray] = []
+        points: list[np.ndarray] = []
         for member in at_surface:
             if member.upright or member.diameter > widest_brace:
                 points += list(self._top_points(self._top_segment(member)))
@@ -246,7 +245,7 @@ class Hull:
         distinct = dict.fromkeys(tuple(point.round(6) + 0.0) for point in points)
         return np.reshape(list(distinct), (-1, 3))
 
-    def _top_points(self, member: Member) -> NDArray:
+    def _top_points(self, member: Member) -> np.ndarray:
         """Return the points (points, 3) [m] that stand for the top of a member."""
         radius = member.size[1, 0] / 2
         if member.sides:
@@ -274,7 +273,7 @@ class Hull:
                 return self._top_segment(other)
         return member
 
-    def seat_width(self, base: NDArray) -> float:
+    def seat_width(self, base: np.ndarray) -> float:
         """Return the largest diameter [m] of a tower at a point (3,) that the hull supports.
 
         The tower stands on an upright member that reaches it, on the beams that meet there, or else
@@ -293,7 +292,7 @@ class Hull:
         _, width = max((seat for seat in seats if seat[1] > 0), default=(0.0, np.inf))
         return width
 
-    def surface(self, corners: int) -> NDArray:
+    def surface(self, corners: int) -> np.ndarray:
         """Return the closed surface (triangles, 3, 3) [m], with polygons in place of circles."""
         # The normals of a hole point into it.
         panels = np.vstack([m.panels(corners)[:, :: -1 if m.hole else 1] for m in self.members])
@@ -307,7 +306,7 @@ class Hull:
         return -float(min(m.start[2] for m in self.members))
 
     @cached_property
-    def _displacement(self) -> NDArray:
+    def _displacement(self) -> np.ndarray:
         solids = _Solids(self.wetted)
         return np.tensordot(solids.sign, solids.moments(), axes=1)
 
@@ -317,12 +316,12 @@ class Hull:
         return float(self._displacement[3, 3])
 
     @property
-    def centre_of_buoyancy(self) -> NDArray:
+    def centre_of_buoyancy(self) -> np.ndarray:
         """Centre (3,) of the displaced volume [m]."""
         return self._displacement[:3, 3] / self.volume
 
     @cached_property
-    def waterplane(self) -> NDArray:
+    def waterplane(self) -> np.ndarray:
         """Moments ∫ p pᵀ dA (4, 4) of the waterplane, p = (x, y, z, 1); holes count negative."""
         solids = _Solids([m for m in self.members if m.pierces])
         rise = solids.axis[:, 2]
@@ -331,23 +330,23 @@ class Hull:
         # An inclined member cuts an area that is larger than its section by length / rise.
         return np.tensordot(solids.sign * solids.length / rise, sections, axes=1)
 
-    def hydrostatic_stiffness(self, density: float, gravity: float) -> NDArray:
+    def hydrostatic_stiffness(self, density: float, gravity: float) -> np.ndarray:
         """Return the stiffness (6, 6) of the buoyancy about the origin, without the weight."""
         unit = unit_stiffness(self.volume, self.centre_of_buoyancy, self.waterplane)
         return density * gravity * unit
 
     @cached_property
-    def steel(self) -> NDArray:
+    def steel(self) -> np.ndarray:
         """Mass moments ∫ p pᵀ dm (members, 4, 4) of walls and end plates, p = (x, y, z, 1)."""
         return structure_moments(self.members)
 
     @cached_property
-    def bulkheads(self) -> NDArray:
+    def bulkheads(self) -> np.ndarray:
         """Mass moments (n, 4, 4) of the assumed bulkheads, one between each two compartments."""
         moments = [plate.density * plate.thickness * area for plate, area in self._bulkheads()]
         return np.reshape(moments, (-1, 4, 4))
 
-    def _bulkheads(self) -> Iterator[tuple[Plating, NDArray]]:
+    def _bulkheads(self) -> Iterator[tuple[Plating, np.ndarray]]:
         """Yield the plate of each assumed bulkhead, and its area moments (4, 4).
 
         It is of the material of the segment in which its centre lies.
@@ -366,12 +365,12 @@ class Hull:
                     yield plate, moments
 
     @property
-    def further_masses(self) -> NDArray:
+    def further_masses(self) -> np.ndarray:
         """Mass moments (bodies, 4, 4) of whatever is neither `steel` nor ballast."""
         return self.bulkheads
 
     @property
-    def lightship(self) -> NDArray:
+    def lightship(self) -> np.ndarray:
         """Mass moments (4, 4) of the hull without ballast."""
         return self.steel.sum(axis=0) + self.further_masses.sum(axis=0)
 
@@ -421,7 +420,7 @@ class Hull:
             if m.ballast and not m.hole and m.interior is not None
         )
 
-    def filled(self, mass: float, moment: NDArray) -> Ballast:
+    def filled(self, mass: float, moment: np.ndarray) -> Ballast:
         """Return ballast of a mass [kg] with the trimming moments (2,) ∫ x dm and ∫ y dm [kg m].
 
         Solid ballast is filled up to one level, and so gives no moment.
@@ -454,7 +453,7 @@ class Hull:
             return Ballast(moments=np.zeros((4, 4)), tanks=())
         return ballast
 
-    def ballast_moments(self, platform: RigidBody) -> list[NDArray]:
+    def ballast_moments(self, platform: RigidBody) -> list[np.ndarray]:
         """Return the mass moments (4, 4) of the ballast of a platform in each compartment.
 
         Raises
@@ -471,7 +470,7 @@ class Hull:
             masses = [np.interp(level, space.height, space.moments[:, 3, 3]) for space in spaces]
         return [space.moments_of(mass) for space, mass in zip(spaces, masses, strict=True)]
 
-    def reballasted(self, platform: RigidBody, load: float, moment: NDArray) -> RigidBody:
+    def reballasted(self, platform: RigidBody, load: float, moment: np.ndarray) -> RigidBody:
         """Return a platform with the ballast that keeps its draft and trim under a further load.
 
         The `load` is a mass [kg] with the first moments `moment` (2,) [kg m]. Only the change is
@@ -493,7 +492,7 @@ class Hull:
             inertia=platform.inertia + after.inertia - before.inertia,
         )
 
-    def ballasted(self, mass: float, moment: NDArray) -> tuple[RigidBody, Ballast, NDArray]:
+    def ballasted(self, mass: float, moment: np.ndarray) -> tuple[RigidBody, Ballast, np.ndarray]:
         """Return the platform of a mass [kg] with the first moments (2,) [kg m], and its ballast.
 
         The third result is the part (2,) of the moments that the tanks cannot give.
@@ -521,7 +520,7 @@ class Hull:
         )
         return body, ballast, moment - moments[3, :2]
 
-    def free_surface_stiffness(self, platform: RigidBody, gravity: float) -> NDArray:
+    def free_surface_stiffness(self, platform: RigidBody, gravity: float) -> np.ndarray:
         """Return the stiffness (6, 6) of the slack water in the `ballast_of` a platform."""
         return self.ballast_of(platform).free_surface_stiffness(gravity)
 
@@ -532,7 +531,7 @@ class Hull:
         volumes = tanks.moments(first=0.0, last=1.0, inset=tanks.sign * tanks.wall)[:, 3, 3]
         return float(self.ballast_density * tanks.sign @ volumes)
 
-    def ballast(self, mass: float) -> tuple[float, NDArray]:
+    def ballast(self, mass: float) -> tuple[float, np.ndarray]:
         """Fill the tanks from the keel up with a mass [kg].
 
         Returns
@@ -553,7 +552,7 @@ class Hull:
         bottom = tanks.start[:, 2] - half_height
         height = tanks.axis[:, 2] + 2 * half_height
 
-        def filled(level: float) -> NDArray:
+        def filled(level: float) -> np.ndarray:
             """Return the mass moments (4, 4) of ballast up to a level [m]; [3, 3] is its mass."""
             # Columns fill along their axis. Pontoons fill across it, so their contents lie lower.
             fraction = np.clip((level - bottom) / height, 0.0, 1.0)
@@ -580,7 +579,7 @@ class Hull:
         return level, filled(level)
 
 
-def _corners(member: Member) -> NDArray:
+def _corners(member: Member) -> np.ndarray:
     """Return the corners (8, 3) of the box around a member [m], the highest first."""
     signs = np.array([(1, 1), (-1, 1), (-1, -1), (1, -1)]) / 2
     ends = np.array([member.end, member.start])[:, None]
@@ -588,7 +587,7 @@ def _corners(member: Member) -> NDArray:
     return corners[np.argsort(-corners[:, 2].round(6), kind="stable")]
 
 
-def structure_moments(members: Sequence[Member]) -> NDArray:
+def structure_moments(members: Sequence[Member]) -> np.ndarray:
     """Return the mass moments (members, 4, 4) of the shells and end plates of whole members."""
     solids = _Solids(members)
     density, outfitting = np.array([(m.density, m.outfitting) for m in members]).T[..., None, None]

@@ -14,7 +14,6 @@ from dataclasses import dataclass, field, replace
 from typing import Self
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.hydro.strip.shape import between
 from fowtio_model.reuse import cached_property
@@ -54,10 +53,10 @@ class JoinedHull(Hull):
     """
 
     layouts: tuple[MemberLayout, ...]
-    outfit: NDArray = field(default_factory=lambda: np.zeros((0, 4, 4)))
+    outfit: np.ndarray = field(default_factory=lambda: np.zeros((0, 4, 4)))
 
     @classmethod
-    def of(cls, layouts: Sequence[MemberLayout], **values: NDArray | None) -> Self:
+    def of(cls, layouts: Sequence[MemberLayout], **values: np.ndarray | None) -> Self:
         """Return the hull of members with distinct names; `values` are its other attributes."""
         # Rounding keeps the given order among members that are meant to be equal.
         ordered = sorted(layouts, key=lambda m: (not m.upright, -round(m.largest_section, 3)))
@@ -80,7 +79,7 @@ class JoinedHull(Hull):
         return tuple(_outside(member, self._preceding(member.name)))
 
     @cached_property
-    def _bounds(self) -> tuple[NDArray, NDArray]:
+    def _bounds(self) -> tuple[np.ndarray, np.ndarray]:
         """The lowest and the highest corners (members, 3) of boxes that enclose the segments."""
         corners = [member.panels(4).reshape(-1, 3) for member in self.members]
         margin = np.array(
@@ -111,7 +110,7 @@ class JoinedHull(Hull):
                     names.append(layout.name)
         return names
 
-    def moved(self, shift: NDArray) -> JoinedHull:
+    def moved(self, shift: np.ndarray) -> JoinedHull:
         """Return the hull with all its parts, moved by a vector (3,) [m]."""
         layouts = [replace(layout, joints=layout.joints + shift) for layout in self.layouts]
         translation = np.eye(4)
@@ -126,22 +125,22 @@ class JoinedHull(Hull):
             openings=None if self.openings is None else self.openings + shift,
         )
 
-    def touches(self, point: NDArray, margin: float) -> bool:
+    def touches(self, point: np.ndarray, margin: float) -> bool:
         """Return whether a point (3,) lies in a member, or within a margin [m] of one."""
         return bool(inside(self.members, point[None], margin)[0])
 
-    def surface(self, corners: int) -> NDArray:
+    def surface(self, corners: int) -> np.ndarray:
         """Return the closed surface (triangles, 3, 3) [m], with polygons in place of circles."""
         return triangles(united(solid(grown(member, WELD), corners) for member in self.members))
 
     @cached_property
-    def _submerged(self) -> tuple[NDArray, NDArray]:
+    def _submerged(self) -> tuple[np.ndarray, np.ndarray]:
         """The moments (4, 4) of the displaced volume, and its surface (triangles, 3, 3)."""
         body = below(union_of(self.members), 0.0)
         return volume_moments(body), triangles(body)
 
     @property
-    def _displacement(self) -> NDArray:
+    def _displacement(self) -> np.ndarray:
         return self._submerged[0]
 
     @property
@@ -150,7 +149,7 @@ class JoinedHull(Hull):
         return -round(float(self._submerged[1][..., 2].min(initial=0.0)), 4)
 
     @cached_property
-    def waterplane(self) -> NDArray:
+    def waterplane(self) -> np.ndarray:
         """Moments ∫ p pᵀ dA (4, 4) of the waterplane, with p = (x, y, z, 1)."""
         _, surface = self._submerged
         # The end of a segment at still water has grown by the `WELD`, and may serve as the cut.
@@ -179,7 +178,7 @@ class JoinedHull(Hull):
         """Centre x, y and radius of equal area of each part of the waterplane [m]."""
         return [(x, y, radius) for x, y, radius, _ in self._waterlines]
 
-    def column_radius(self, points: NDArray) -> NDArray:
+    def column_radius(self, points: np.ndarray) -> np.ndarray:
         """Return the waterline radius [m] of the round column at points (points, 3), else zero.
 
         A point belongs to a column up to the rim of a usual heave plate.
@@ -232,7 +231,7 @@ class JoinedHull(Hull):
         return usual * exposed_fraction(member, 0, others)
 
     @cached_property
-    def steel(self) -> NDArray:
+    def steel(self) -> np.ndarray:
         """Mass moments ∫ p pᵀ dm (members, 4, 4) of walls and plates, with p = (x, y, z, 1)."""
         moments = []
         for layout in self.layouts:
@@ -248,7 +247,7 @@ class JoinedHull(Hull):
         return np.array(moments)
 
     @property
-    def further_masses(self) -> NDArray:
+    def further_masses(self) -> np.ndarray:
         """Mass moments (bodies, 4, 4) of whatever is neither `steel` nor ballast."""
         return np.concatenate([self.bulkheads, self.outfit])
 
@@ -273,7 +272,7 @@ class JoinedHull(Hull):
         heading = segments[0].bulkhead_heading
         return TankSpace.of(layout.name, tank, space, layout.direction, heading)
 
-    def filled(self, mass: float, moment: NDArray) -> Ballast:
+    def filled(self, mass: float, moment: np.ndarray) -> Ballast:
         """Return ballast of a mass [kg] with the trimming moments (2,); see `filled_tanks`."""
         return filled_tanks(self.tanks, mass, moment)
 

@@ -12,7 +12,7 @@ from typing import Any, TypedDict
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.mooring.system import MooringState, MooringSystem, mooring_state
 
@@ -91,8 +91,8 @@ def mooring_lines(
 
 def spread_mooring(
     fairleads: np.ndarray,
-    anchor_radius: NDArray | float,
-    length: NDArray | float,
+    anchor_radius: np.ndarray | float,
+    length: np.ndarray | float,
     *,
     depth: float,
     **line_and_water: Any,
@@ -162,7 +162,7 @@ def main_heading(ends: np.ndarray, centre: np.ndarray, tower: np.ndarray) -> flo
 
 
 def straight_distance(
-    fairleads: np.ndarray, anchor_radius: NDArray | float, depth: float
+    fairleads: np.ndarray, anchor_radius: np.ndarray | float, depth: float
 ) -> np.ndarray:
     """Return the distance (...) from fairlead to anchor of a `spread_mooring`.
 
@@ -174,7 +174,7 @@ def straight_distance(
 
 def length_for_stiffness(
     fairleads: np.ndarray,
-    anchor_radius: NDArray | float,
+    anchor_radius: np.ndarray | float,
     stiffness: float,
     *,
     depth: float,
@@ -192,7 +192,7 @@ def length_for_stiffness(
     short = straight_distance(fairleads, anchor_radius, depth) * 1.001
     long = (anchor_radius - np.hypot(x, y) + depth + z) * 0.999
 
-    def excess(length: NDArray) -> NDArray:
+    def excess(length: np.ndarray) -> np.ndarray:
         mooring = spread_mooring(fairleads, anchor_radius, length, depth=depth, **line_and_water)
         surge_stiffness = mooring_state(mooring, np.zeros((*short.shape, 6))).stiffness[..., 0, 0]
         return surge_stiffness - stiffness

@@ -12,7 +12,6 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import about_axis
 from fowtio_model.hydro.strip.shape import between
@@ -57,10 +56,10 @@ class MemberLayout:
     """
 
     name: str
-    joints: NDArray
-    stations: NDArray
-    size: NDArray
-    wall: NDArray
+    joints: np.ndarray
+    stations: np.ndarray
+    size: np.ndarray
+    wall: np.ndarray
     rectangular: bool = False
     rotation: float = 0.0
     density: float = STEEL_DENSITY
@@ -115,7 +114,7 @@ class MemberLayout:
         return float(np.linalg.norm(self.joints[1] - self.joints[0]))
 
     @property
-    def direction(self) -> NDArray:
+    def direction(self) -> np.ndarray:
         """Unit vector (3,) from the first to the second joint."""
         return (self.joints[1] - self.joints[0]) / self.length
 
@@ -152,7 +151,7 @@ class MemberLayout:
             segments.append(self._segment(ends, size, walls, plated))
         return segments
 
-    def _pieces(self) -> Iterator[tuple[NDArray, NDArray, NDArray]]:
+    def _pieces(self) -> Iterator[tuple[np.ndarray, np.ndarray, np.ndarray]]:
         """Yield the positions (2,), sizes (2, 2) and walls (2,) at the ends of each piece."""
         stations = np.array(self.stations, dtype=float)
         for k in range(1, len(stations) - 1):
@@ -180,7 +179,7 @@ class MemberLayout:
         return max(1 - covered, 0.0)
 
     def _segment(
-        self, ends: NDArray, size: NDArray, walls: NDArray, plated: tuple[float, float]
+        self, ends: np.ndarray, size: np.ndarray, walls: np.ndarray, plated: tuple[float, float]
     ) -> Member:
         points, spin = between(self.joints, ends), self.rotation
         if self.direction[2] < 0:  # a `Member` begins at its lower end

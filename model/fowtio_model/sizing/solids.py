@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.hydro.strip.shape import CORNERS, MemberShape, between
 
@@ -59,13 +59,13 @@ def below(body: Manifold, level: float, direction: ArrayLike = (0.0, 0.0, 1.0)) 
     return body.trim_by_plane((-x, -y, -z), -level)
 
 
-def triangles(body: Manifold) -> NDArray:
+def triangles(body: Manifold) -> np.ndarray:
     """Return the surface (triangles, 3, 3) of a solid [m], with outward normals."""
     mesh = body.to_mesh64()
     return np.asarray(mesh.vert_properties)[np.asarray(mesh.tri_verts, dtype=int), :3]
 
 
-def volume_moments(body: Manifold) -> NDArray:
+def volume_moments(body: Manifold) -> np.ndarray:
     """Return the moments ∫ p pᵀ dV (4, 4) of a solid, with p = (x, y, z, 1).
 
     Each triangle spans a signed tetrahedron with the origin. With the corners pᵢ and their sum s,
@@ -79,7 +79,7 @@ def volume_moments(body: Manifold) -> NDArray:
     return (weights[:, None, None] * terms).reshape(-1, 4).T @ terms.reshape(-1, 4)
 
 
-def inside(members: Iterable[MemberShape], points: NDArray, margin: float = 0.0) -> NDArray:
+def inside(members: Iterable[MemberShape], points: np.ndarray, margin: float = 0.0) -> np.ndarray:
     """Return which points (points, 3) lie in any member, or within a margin [m] of it."""
     result = np.zeros(len(points), dtype=bool)
     for member in members:
@@ -92,12 +92,12 @@ def inside(members: Iterable[MemberShape], points: NDArray, margin: float = 0.0)
     return result
 
 
-def nearest_fraction(member: MemberShape, point: NDArray) -> float:
+def nearest_fraction(member: MemberShape, point: np.ndarray) -> float:
     """Return the fraction of a member's length at which its axis is nearest to a point (3,)."""
     return float(np.clip(member.frame[2] @ (point - member.start) / member.length, 0.0, 1.0))
 
 
-def nearest_member[Shape: MemberShape](members: Sequence[Shape], point: NDArray) -> Shape:
+def nearest_member[Shape: MemberShape](members: Sequence[Shape], point: np.ndarray) -> Shape:
     """Return the first of the members whose axes pass closest to a point (3,) [m]."""
     feet = [member.points(nearest_fraction(member, point)) for member in members]
     return members[np.linalg.norm(feet - point, axis=1).round(6).argmin()]

@@ -11,7 +11,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import even_angles
 from fowtio_model.sizing.hull import Hull
@@ -44,9 +43,9 @@ class IntactStability:
         0 if the upright hull is unstable.
     """
 
-    heel: NDArray
-    righting: NDArray
-    heeling: NDArray
+    heel: np.ndarray
+    righting: np.ndarray
+    heeling: np.ndarray
     direction: float
     limit_angle: float
     flooding_angle: float | None
@@ -67,7 +66,7 @@ def intact_stability(
     centre_height: float,
     wind_moment: float,
     slack: Sequence[SlackCompartment] = (),
-    openings: NDArray | None = None,
+    openings: np.ndarray | None = None,
     gravity: float = 9.80665,
 ) -> IntactStability:
     """Return the stability of a hull about the axis with the least area ratio.
@@ -122,18 +121,18 @@ def intact_stability(
     )
 
 
-def _up_to(limit: float) -> NDArray:
+def _up_to(limit: float) -> np.ndarray:
     """Return the computed angles of heel below a limit, and the limit itself [rad]."""
     return np.append(_HEEL[limit > _HEEL], limit)
 
 
-def _area(moments: NDArray, limit: float) -> float:
+def _area(moments: np.ndarray, limit: float) -> float:
     """Return the area under a curve of moments (angles,), from upright to a limit [rad]."""
     heel = _up_to(limit)
     return float(np.trapezoid(np.interp(heel, _HEEL, moments), heel))
 
 
-def _immersion_angles(point: NDArray, levels: NDArray, directions: NDArray) -> NDArray:
+def _immersion_angles(point: np.ndarray, levels: np.ndarray, directions: np.ndarray) -> np.ndarray:
     """Return the heel (directions,) [rad] at which a point meets the water; infinite if never.
 
     The `point` (3,) and the water `levels` (directions, angles) count from the centre of gravity.
@@ -144,7 +143,7 @@ def _immersion_angles(point: NDArray, levels: NDArray, directions: NDArray) -> N
     return np.array([0.0 if heights[0] <= 0 else _first_fall(heights) for heights in freeboard])
 
 
-def _first_fall(values: NDArray) -> float:
+def _first_fall(values: np.ndarray) -> float:
     """Return the heel [rad] at which values (angles,) first fall to zero; infinite if never."""
     (falls,) = np.nonzero((values[:-1] > 0) & (values[1:] <= 0))
     if not len(falls):
@@ -153,7 +152,7 @@ def _first_fall(values: NDArray) -> float:
     return float(np.interp(0.0, values[around], _HEEL[around]))
 
 
-def _second_intercept(surplus: NDArray) -> float:
+def _second_intercept(surplus: np.ndarray) -> float:
     """Return the heel [rad] at which the righting moment falls below the heeling moment again.
 
     `surplus` (angles,) is their difference. If it is never positive, the result is where they come
@@ -165,8 +164,8 @@ def _second_intercept(surplus: NDArray) -> float:
 
 
 def righting_levers(
-    surface: NDArray, volume: float, centre: NDArray, directions: NDArray, heel: NDArray
-) -> NDArray:
+    surface: np.ndarray, volume: float, centre: np.ndarray, directions: np.ndarray, heel: np.ndarray
+) -> np.ndarray:
     """Return the righting levers GZ (directions, angles) [m] of a body that keeps its displacement.
 
     Parameters
@@ -187,8 +186,8 @@ def righting_levers(
 
 
 def _levers_and_levels(
-    surface: NDArray, volume: float, centre: NDArray, directions: NDArray, heel: NDArray
-) -> tuple[NDArray, NDArray]:
+    surface: np.ndarray, volume: float, centre: np.ndarray, directions: np.ndarray, heel: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the `righting_levers`, and the height of the water above the centre of gravity [m]."""
     corners = (surface - centre).swapaxes(0, 1)
     first, second, third = corners
@@ -209,7 +208,9 @@ def _levers_and_levels(
     return np.transpose(levers), np.transpose(levels)
 
 
-def _waterline(height: NDArray, plan_area: NDArray, volume: float, level: NDArray) -> NDArray:
+def _waterline(
+    height: np.ndarray, plan_area: np.ndarray, volume: float, level: np.ndarray
+) -> np.ndarray:
     """Return the water levels (directions,) that immerse a volume, from a guess of them.
 
     `height` (3, triangles, directions) is that of the corners, and `plan_area` (triangles,
@@ -235,7 +236,7 @@ def _waterline(height: NDArray, plan_area: NDArray, volume: float, level: NDArra
     return level
 
 
-def _tips(depth: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _tips(depth: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return how the water cuts triangles whose corners have a `depth` (3, ...).
 
     Returns
@@ -253,7 +254,7 @@ def _tips(depth: NDArray) -> tuple[NDArray, NDArray, NDArray]:
     return is_tip, depth / np.where(is_tip, depth - others, 1.0), is_wet.sum(axis=0) >= 2
 
 
-def _immersed_moment(depth: NDArray, arm: NDArray) -> NDArray:
+def _immersed_moment(depth: np.ndarray, arm: np.ndarray) -> np.ndarray:
     """Return the mean (...) of arm × max(depth, 0) over triangles, from their corners (3, ...)."""
     is_tip, cuts, is_mostly_wet = _tips(depth)
     whole = (arm * depth).sum(axis=0) + arm.sum(axis=0) * depth.sum(axis=0)

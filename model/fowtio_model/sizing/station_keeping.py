@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import about_axis
 from fowtio_model.loads.line_components import COMPONENTS, likely_component
@@ -104,7 +104,7 @@ class StationKeeping:
         )
 
 
-def turned_points(points: NDArray, angle: float) -> NDArray:
+def turned_points(points: np.ndarray, angle: float) -> np.ndarray:
     """Return points (..., 3) [m] that are turned by an angle [rad] about the z axis."""
     # Rounding keeps the points that are meant to lie on an axis exactly there.
     return (points @ about_axis(angle, 2).T).round(8) + 0.0 if angle else points
@@ -323,7 +323,7 @@ def _holds(mooring: MooringSystem, load: float, strength: float) -> bool:
 
 
 def _spread_for_offset(
-    fairleads: NDArray, length: float, load: float, offset: float, line: LineType, water: Water
+    fairleads: np.ndarray, length: float, load: float, offset: float, line: LineType, water: Water
 ) -> MooringSystem | None:
     """Return a spread mooring whose anchors lie where a load [N] causes a surge offset [m].
 
@@ -468,7 +468,9 @@ def yaw_stiffness_in_wind(
     return YAW_MARGIN * float(added[1 + np.argmax(stays_stable)])
 
 
-def _stable_in_all_winds(mass: NDArray, damping: NDArray, stiffness: NDArray) -> NDArray:
+def _stable_in_all_winds(
+    mass: np.ndarray, damping: np.ndarray, stiffness: np.ndarray
+) -> np.ndarray:
     """Return for which candidates of K no solution of M x'' + C x' + K x = 0 grows in any wind.
 
     `mass` and `damping` have the shape (winds, n, n), and `stiffness` (candidates, winds, n, n).

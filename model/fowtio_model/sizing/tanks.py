@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import about_axis
 from fowtio_model.sizing.solids import below, triangles, volume_moments
@@ -42,8 +41,8 @@ _UP = np.array([0.0, 0.0, 1.0])
 class _Planes(NamedTuple):
     """Positions [m] along a unit normal (3,): the two ends of a tank, and bulkheads between."""
 
-    normal: NDArray
-    positions: NDArray
+    normal: np.ndarray
+    positions: np.ndarray
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -120,11 +119,11 @@ class SlackCompartment:
         Its density times the second moments of its surface in x and y, about their centroid [kg m].
     """
 
-    surface: NDArray
+    surface: np.ndarray
     mass: float
     volume: float
-    centre: NDArray
-    free_surface: NDArray
+    centre: np.ndarray
+    free_surface: np.ndarray
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -139,7 +138,7 @@ class Ballast:
         The ballast in each compartment of the `tanks`; empty if these are not divided.
     """
 
-    moments: NDArray
+    moments: np.ndarray
     tanks: tuple[Tank, ...]
     compartments: tuple[Tank, ...] = ()
     slack: tuple[SlackCompartment, ...] = ()
@@ -149,7 +148,7 @@ class Ballast:
         """The part of its mass that is water [kg]."""
         return sum(tank.mass for tank in self.tanks if tank.density < DENSEST_WATER)
 
-    def free_surface_stiffness(self, gravity: float) -> NDArray:
+    def free_surface_stiffness(self, gravity: float) -> np.ndarray:
         """Return the negative stiffness (6, 6) in roll and pitch that the slack water causes."""
         (xx, xy), (_, yy) = sum((water.free_surface for water in self.slack), np.zeros((2, 2)))
         stiffness = np.zeros((6, 6))
@@ -193,12 +192,12 @@ class Compartment:
         Elevation of the highest point of the ballast [m].
     """
 
-    surface: NDArray
-    moments: NDArray
-    height: NDArray
+    surface: np.ndarray
+    moments: np.ndarray
+    height: np.ndarray
 
     @classmethod
-    def of(cls, space: Manifold, density: float, direction: NDArray) -> Compartment:
+    def of(cls, space: Manifold, density: float, direction: np.ndarray) -> Compartment:
         """Return the table of a space that ballast of a density [kg/m³] fills in a direction."""
         surface = triangles(space)
         extent = surface @ direction
@@ -215,7 +214,7 @@ class Compartment:
         return float(self.moments[-1, 3, 3])
 
     @property
-    def centre(self) -> NDArray:
+    def centre(self) -> np.ndarray:
         """Centre (3,) of the full compartment [m]."""
         return self.moments[-1, 3, :3] / self.capacity
 
@@ -225,13 +224,13 @@ class Compartment:
         from_centre = np.linalg.norm(self.surface[..., :2] - self.centre[:2], axis=-1)
         return bool(np.ptp(self.height) < 2 * from_centre.max())
 
-    def moments_of(self, mass: NDArray | float) -> NDArray:
+    def moments_of(self, mass: np.ndarray | float) -> np.ndarray:
         """Return the moments (..., 4, 4) of masses (...) of ballast [kg]."""
         columns = self.moments.reshape(-1, 16).T
         values = [np.interp(mass, self.moments[:, 3, 3], column) for column in columns]
         return np.stack(values, axis=-1).reshape(*np.shape(mass), 4, 4)
 
-    def level(self, mass: NDArray | float) -> NDArray:
+    def level(self, mass: np.ndarray | float) -> np.ndarray:
         """Return the elevations (...) [m] that masses (...) of ballast reach [kg]."""
         return np.interp(mass, self.moments[:, 3, 3], self.height)
 
@@ -259,13 +258,13 @@ class TankSpace:
 
     member: str
     layout: TankLayout
-    axis: NDArray
+    axis: np.ndarray
     compartments: tuple[Compartment, ...]
-    bulkheads: tuple[NDArray, ...] = ()
+    bulkheads: tuple[np.ndarray, ...] = ()
 
     @classmethod
     def of(
-        cls, member: str, layout: TankLayout, space: Manifold, axis: NDArray, heading: float
+        cls, member: str, layout: TankLayout, space: Manifold, axis: np.ndarray, heading: float
     ) -> TankSpace:
         """Divide the space of a tank by bulkheads along and across a `heading` [rad].
 
@@ -288,7 +287,7 @@ class TankSpace:
         )
 
     @property
-    def capacities(self) -> NDArray:
+    def capacities(self) -> np.ndarray:
         """Masses (compartments,) of the ballast in the full compartments [kg]."""
         return np.array([compartment.capacity for compartment in self.compartments])
 
@@ -303,12 +302,12 @@ class TankSpace:
         return self.layout.mass or (self.layout.fill or 0.0) * self.capacity
 
     @property
-    def centre(self) -> NDArray:
+    def centre(self) -> np.ndarray:
         """Centre (3,) of the full tank [m]."""
         centres = [compartment.centre for compartment in self.compartments]
         return np.average(centres, axis=0, weights=self.capacities)
 
-    def filling_costs(self, fractions: NDArray) -> Iterator[NDArray]:
+    def filling_costs(self, fractions: np.ndarray) -> Iterator[np.ndarray]:
         """Yield the cost (layers,) of the layers of each compartment; the cheapest fill first.
 
         The layers end at filled `fractions`. A cost is usually an elevation [m], so that the centre
@@ -332,7 +331,7 @@ class TankSpace:
             else:
                 yield compartment.level(fractions * compartment.capacity)
 
-    def ballast(self, masses: NDArray) -> Ballast:
+    def ballast(self, masses: np.ndarray) -> Ballast:
         """Return the ballast of the tank with masses (compartments,) in its compartments [kg]."""
         layout = self.layout
         filled = list(zip(self.compartments, masses.tolist(), strict=True))
@@ -364,7 +363,7 @@ class TankSpace:
         )
 
 
-def _in_plan(point: NDArray) -> tuple[float, float]:
+def _in_plan(point: np.ndarray) -> tuple[float, float]:
     x, y = (point[:2].round(6) + 0.0).tolist()
     return x, y
 
@@ -399,7 +398,7 @@ def _divided(space: Manifold, grid: Sequence[_Planes]) -> list[Manifold]:
     return [piece for piece in pieces if piece.volume() > LEAST_VOLUME]
 
 
-def _bulkheads(part: Manifold, space: Manifold, grid: Sequence[_Planes]) -> Iterator[NDArray]:
+def _bulkheads(part: Manifold, space: Manifold, grid: Sequence[_Planes]) -> Iterator[np.ndarray]:
     """Yield the area moments (4, 4) of the bulkheads at the far ends of a part of a tank's space.
 
     Those at its near ends belong to its neighbours, so that each counts once.
@@ -413,7 +412,7 @@ def _bulkheads(part: Manifold, space: Manifold, grid: Sequence[_Planes]) -> Iter
             yield moments
 
 
-def filled_tanks(tanks: Sequence[TankSpace], mass: float, moment: NDArray) -> Ballast:
+def filled_tanks(tanks: Sequence[TankSpace], mass: float, moment: np.ndarray) -> Ballast:
     """Return ballast of a mass [kg] whose moments (2,) ∫ x dm and ∫ y dm [kg m] trim the hull.
 
     Flat compartments of water are filled one after the other, so that few are slack. All other
@@ -475,8 +474,8 @@ def _require_room(variable: Sequence[TankSpace], mass: float, tanks: Sequence[Ta
 
 
 def _distributed(
-    tanks: Sequence[TankSpace], mass: float, moment: NDArray | None = None
-) -> list[NDArray]:
+    tanks: Sequence[TankSpace], mass: float, moment: np.ndarray | None = None
+) -> list[np.ndarray]:
     """Return the masses (compartments,) in each tank that add up to a mass [kg].
 
     They also have any `moment` (2,) ∫ x dm and ∫ y dm [kg m]. This is a linear programme in the
@@ -504,7 +503,7 @@ def _distributed(
     return np.split(masses, np.cumsum([len(tank.compartments) for tank in tanks])[:-1])
 
 
-def require_trim(untrimmed: NDArray, allowed: float, ballast: Ballast) -> None:
+def require_trim(untrimmed: np.ndarray, allowed: float, ballast: Ballast) -> None:
     """Raise ValueError if the tanks lack more of the moments (2,) than is `allowed` [kg m]."""
     if np.hypot(*untrimmed) <= allowed:
         return

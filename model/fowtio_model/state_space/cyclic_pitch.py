@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.loads.channels import LinearOutputs
@@ -23,7 +22,9 @@ ROTOR_MOMENTS = ("tilt_moment", "yaw_moment")
 _EDGE, _FLAP = (multi_blade_rows([name], ("cosine", "sine")) for name in ROOT_CHANNELS)
 
 
-def with_cyclic_pitch(equations: LinearEquations, direct: NDArray | float = 0.0) -> LinearEquations:
+def with_cyclic_pitch(
+    equations: LinearEquations, direct: np.ndarray | float = 0.0
+) -> LinearEquations:
     """Return equations of an operating blade model, with the `CYCLIC_PITCH` after the winds.
 
     `direct` (channels, 2) is what the channels have per unit of it beside the turbine's loads.
@@ -32,12 +33,12 @@ def with_cyclic_pitch(equations: LinearEquations, direct: NDArray | float = 0.0)
     turbine = system.linear_turbine
     wind_lag = equations.wind_lag
 
-    def loads(omega: NDArray) -> NDArray:
+    def loads(omega: np.ndarray) -> np.ndarray:
         return turbine_loads(system, equations.outputs, turbine.cyclic_pitch_loads(omega))
 
     (steady,) = loads(np.zeros(1)).real
 
-    def lag(omega: NDArray) -> NDArray:
+    def lag(omega: np.ndarray) -> np.ndarray:
         assert wind_lag is not None
         return np.dstack([wind_lag(omega), loads(omega) - steady])
 
@@ -65,7 +66,7 @@ def rotor_moments(blade: LinearOutputs, dofs: Sequence[str], pitch: float) -> Li
     return replace(moments, position=moments.position + per_dof)
 
 
-def turned_axes(blade: LinearOutputs, pitch: float, channels: Sequence[str]) -> NDArray:
+def turned_axes(blade: LinearOutputs, pitch: float, channels: Sequence[str]) -> np.ndarray:
     """Return the direct terms (channels, 3) of the collective, cosine and sine pitch.
 
     Only the `ROTOR_MOMENTS` have them. The derivative of flap cos θ - edge sin θ by the pitch θ is

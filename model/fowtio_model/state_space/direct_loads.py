@@ -15,7 +15,6 @@ from dataclasses import replace
 from itertools import compress
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.linalg import block_diag
 
 from fowtio_model.dynamics.dofs import reindex
@@ -46,8 +45,8 @@ def with_direct_loads(
     fitted: LinearEquations,
     waves: WaveForce,
     column: int,
-    raos: NDArray,
-    sea: NDArray,
+    raos: np.ndarray,
+    sea: np.ndarray,
 ) -> ExcitationFit:
     """Add the other wave loads as outputs to the filter of the platform loads, by least squares.
 
@@ -112,7 +111,7 @@ def with_direct_loads(
     )
 
 
-def _fit_outputs(states: NDArray, loads: NDArray) -> tuple[NDArray, NDArray]:
+def _fit_outputs(states: np.ndarray, loads: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Fit `loads` (frequencies, loads) as real combinations of `states` (frequencies, states).
 
     Return the output matrix (loads, states), and the largest error of each load over its peak.
@@ -125,7 +124,7 @@ def _fit_outputs(states: NDArray, loads: NDArray) -> tuple[NDArray, NDArray]:
     return (to_states @ coefficients).T, error
 
 
-def _amplitudes(omega: NDArray, spectrum: NDArray) -> NDArray:
+def _amplitudes(omega: np.ndarray, spectrum: np.ndarray) -> np.ndarray:
     """Return the amplitudes of a spectrum scaled to unit variance; zero in still water."""
     variance = spectrum * np.gradient(omega)
     return np.sqrt(variance / max(variance.sum(), 1e-300))
@@ -136,8 +135,8 @@ def _with_missed_responses(
     fitted: LinearEquations,
     waves: WaveForce,
     column: int,
-    raos: NDArray,
-    weight: NDArray,
+    raos: np.ndarray,
+    weight: np.ndarray,
 ) -> WaveForce:
     """Return the wave loads with terms that cancel the wave filter's error in the channels.
 
@@ -164,7 +163,7 @@ def _with_missed_responses(
     return waves.plus(column, names, missed[:, matters])
 
 
-def _inverse_std(amplitudes: NDArray, units: Sequence[str]) -> NDArray:
+def _inverse_std(amplitudes: np.ndarray, units: Sequence[str]) -> np.ndarray:
     """Return 1/σ of each channel from amplitudes (frequencies, channels); zero if it is at rest."""
     std = np.linalg.norm(amplitudes, axis=0)
     std = np.maximum(std, _MINOR * largest_of_unit(std, units))
@@ -172,8 +171,13 @@ def _inverse_std(amplitudes: NDArray, units: Sequence[str]) -> NDArray:
 
 
 def _added_poles(
-    omega: NDArray, basis: NDArray, loads: NDArray, weight: NDArray, in_sea: NDArray, step: float
-) -> NDArray:
+    omega: np.ndarray,
+    basis: np.ndarray,
+    loads: np.ndarray,
+    weight: np.ndarray,
+    in_sea: np.ndarray,
+    step: float,
+) -> np.ndarray:
     """Return the further poles [rad/s] that a basis needs, by matching pursuit (Pati et al., 1993).
 
     The wave `loads` (frequencies, loads) are to be fitted in the orthonormal `basis`
@@ -206,7 +210,7 @@ def _added_poles(
     return poles
 
 
-def _best_pair(pairs: Sequence[NDArray], residual: NDArray) -> tuple[int, NDArray]:
+def _best_pair(pairs: Sequence[np.ndarray], residual: np.ndarray) -> tuple[int, np.ndarray]:
     """Return index and orthonormal basis of the pair of functions that best explains a residual.
 
     Each pair has the shape (frequencies, 2), and the `residual` (frequencies,).
@@ -217,6 +221,6 @@ def _best_pair(pairs: Sequence[NDArray], residual: NDArray) -> tuple[int, NDArra
     return best, bases[best]
 
 
-def _residual(basis: NDArray, values: NDArray) -> NDArray:
+def _residual(basis: np.ndarray, values: np.ndarray) -> np.ndarray:
     """Return the columns of `values` less their real projection on an orthonormal basis."""
     return values - basis @ (basis.conj().T @ values).real

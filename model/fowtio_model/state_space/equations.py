@@ -13,7 +13,6 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS, dof_unit
 from fowtio_model.dynamics.dofs import platform_matrix, reindex
@@ -33,7 +32,7 @@ from fowtio_model.turbine.control.response import (
 )
 from fowtio_model.turbine.control.tangent import SENSED
 
-Transfer = Callable[[NDArray], NDArray]
+Transfer = Callable[[np.ndarray], np.ndarray]
 """Returns complex matrices (frequencies, ...) at angular frequencies [rad/s]."""
 
 WINDS = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
@@ -83,13 +82,13 @@ class LinearEquations:
     system: System
     outputs: LinearOutputs
     mechanical_dofs: tuple[str, ...]
-    mass: NDArray
-    damping: NDArray
-    stiffness: NDArray
+    mass: np.ndarray
+    damping: np.ndarray
+    stiffness: np.ndarray
     radiation: Transfer
-    steady_wind_loads: NDArray
+    steady_wind_loads: np.ndarray
     winds: dict[str, str] = field(default_factory=WINDS.copy)
-    effective_wind: NDArray = field(default_factory=lambda: np.eye(len(WINDS))[0])
+    effective_wind: np.ndarray = field(default_factory=lambda: np.eye(len(WINDS))[0])
     remainder: Transfer | None = None
     wind_lag: Transfer | None = None
     rotor: Transfer | None = None
@@ -114,7 +113,7 @@ class LinearEquations:
         return tuple(dof for dof in self.dofs if dof not in (*PLATFORM_DOFS, *hull_modes))
 
     @property
-    def free_motion(self) -> NDArray:
+    def free_motion(self) -> np.ndarray:
         """The motion (dofs, free_dofs) per unit of each of the `free_dofs`."""
         if not self.moving_base:
             return self.system.free_motion
@@ -126,7 +125,7 @@ class LinearEquations:
         return BASE_INPUTS if self.moving_base else {}
 
     @property
-    def base_motion(self) -> NDArray:
+    def base_motion(self) -> np.ndarray:
         """The motion (dofs, 6) per unit of the `BASE_CHANNELS`; (dofs, 0) for a floater."""
         if not self.moving_base:
             return np.zeros((len(self.dofs), 0))
@@ -139,13 +138,13 @@ class LinearEquations:
         return tuple(dof for dof in self.mechanical_dofs if dof in self.free_dofs)
 
     @property
-    def platform_moves(self) -> NDArray:
+    def platform_moves(self) -> np.ndarray:
         """A mask (6,) of the platform motions at the origin that no lock keeps at rest."""
         motion = reindex(self.system.free_motion, self.dofs, PLATFORM_DOFS, 0)
         return np.count_nonzero(motion, axis=1) > 0
 
     @property
-    def band(self) -> NDArray:
+    def band(self) -> np.ndarray:
         """The `fitted_band` [rad/s]."""
         return fitted_band(self.system)
 
@@ -154,21 +153,21 @@ class LinearEquations:
         """Names and units of the components of a load."""
         return force_signals(self.dofs) | channel_signals(self.outputs)
 
-    def sensed(self, omega: NDArray) -> NDArray:
+    def sensed(self, omega: np.ndarray) -> np.ndarray:
         """Return the `SENSED` (frequencies, 4, dofs) per unit motion."""
         position, velocity = self.system.sensed
         return position + 1j * omega[:, None, None] * velocity
 
-    def drive(self, omega: NDArray) -> NDArray:
+    def drive(self, omega: np.ndarray) -> np.ndarray:
         """Return factors (frequencies, 1, dofs): iω for a motion, and 1 for a rotor signal."""
         return np.where(np.isin(self.dofs, self.mechanical_dofs), 1j * omega[:, None, None], 1.0)
 
-    def rotor_loads(self, omega: NDArray) -> NDArray:
+    def rotor_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, loads, 4 or 6) per unit of the rotor's inputs."""
         assert self.rotor is not None
         return reindex(self.rotor(omega), tuple(force_signals(ROTOR_SIGNALS)), tuple(self.loads), 1)
 
-    def wind_loads(self, omega: NDArray) -> NDArray:
+    def wind_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, loads, winds) per unit of the `winds`."""
         loads = np.tile(self.steady_wind_loads + 0j, (len(omega), 1, 1))
         if self.wind_lag is not None:
@@ -177,7 +176,7 @@ class LinearEquations:
             loads += self.rotor_loads(omega)[..., :1] * self.effective_wind
         return loads
 
-    def motion_loads(self, omega: NDArray) -> NDArray:
+    def motion_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, loads, dofs) per unit motion, at omega [rad/s].
 
         The loads are the forces on the DOFs, −(K + iω B − ω² M), followed by the output channels.
@@ -194,7 +193,7 @@ class LinearEquations:
             loads += self.rotor_loads(omega)[..., : len(SENSED)] @ self.sensed(omega)
         return loads
 
-    def base_loads(self, omega: NDArray) -> NDArray:
+    def base_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, loads, base_inputs): the three parts of `motion_loads`."""
         outputs = self.outputs
         forces = -np.stack([self.stiffness, self.damping, self.mass])
@@ -209,7 +208,9 @@ class LinearEquations:
             velocity += per_sensed @ self.system.sensed[1]
         return np.dstack([part @ self.base_motion for part in (position, velocity, acceleration)])
 
-    def responses(self, omega: NDArray, loss_factor: float = 0.0) -> tuple[NDArray, NDArray]:
+    def responses(
+        self, omega: np.ndarray, loss_factor: float = 0.0
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Solve the equations for unit loads at omega [rad/s].
 
         Returns the motions (frequencies, dofs, loads) and the channels (frequencies, channels,
@@ -230,7 +231,7 @@ class LinearEquations:
         return motion, np.concatenate([output_matrix @ receptance, direct], axis=2)
 
 
-def fitted_band(system: System) -> NDArray:
+def fitted_band(system: System) -> np.ndarray:
     """Return the lowest and highest frequency at which responses to waves are fitted [rad/s]."""
     return _BAND * frequency_factor(system.time_scale)
 
@@ -252,7 +253,7 @@ def motion_signals(dofs: Sequence[str], *orders: int) -> dict[str, str]:
     return {dof + suffix[k]: dof_unit(dof) + per_time[k] for k in orders for dof in dofs}
 
 
-def wind_forces(system: System) -> NDArray:
+def wind_forces(system: System) -> np.ndarray:
     """Return the forces (dofs, 4) per unit of the `WINDS`, without lags and at constant signals."""
     turbine = system.linear_turbine
     return reindex(turbine.wind_forces, turbine.dofs, system.dofs, 0)
@@ -278,7 +279,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
         radiation=lambda omega: retardation_transform(system.hydro, omega),
         steady_wind_loads=np.vstack([wind_forces(system), outputs.wind]),
         wind_lag=_wind_lag(system, outputs),
-        rotor=_rotor_transfer(system.rotor) if system.rotor else None,
+        rotor=_rotor_transfer(system.rotor_response) if system.rotor_response else None,
     )
 
     # The remainder is whatever the solved equations have beyond these known terms.
@@ -319,7 +320,7 @@ def _wind_lag(system: System, outputs: LinearOutputs) -> Transfer | None:
     return lambda omega: turbine_loads(system, outputs, turbine.wind_lag(omega))
 
 
-def turbine_loads(system: System, outputs: LinearOutputs, rows: NDArray) -> NDArray:
+def turbine_loads(system: System, outputs: LinearOutputs, rows: np.ndarray) -> np.ndarray:
     """Return loads (frequencies, loads, inputs), given those in the rows of the turbine."""
     dofs = system.linear_turbine.dofs
     forces = reindex(rows[:, : len(dofs)], dofs, system.dofs, 1)

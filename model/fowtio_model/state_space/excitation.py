@@ -23,7 +23,7 @@ from itertools import compress
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import cho_factor, cho_solve
 
 from fowtio_model.conventions import PLATFORM_DOFS, freeze
@@ -105,11 +105,11 @@ class ExcitationFit:
         None for a fit that minimises the mean error.
     """
 
-    a: NDArray
-    b: NDArray
-    c: NDArray
+    a: np.ndarray
+    b: np.ndarray
+    c: np.ndarray
     shift: float
-    error: NDArray
+    error: np.ndarray
     worst: float | None = None
     extra_load_names: tuple[str, ...] = ()
 
@@ -147,10 +147,10 @@ class WaveForce:
     hydro: HydroCoefficients
     time_scale: float  # see `System`
     low_frequency: str
-    omega: NDArray
-    heading: NDArray
-    drag: NDArray
-    free: NDArray
+    omega: np.ndarray
+    heading: np.ndarray
+    drag: np.ndarray
+    free: np.ndarray
     extra_load_names: tuple[str, ...] = ()
     outputs: LinearOutputs | None = None
 
@@ -162,12 +162,14 @@ class WaveForce:
         """Names of the six loads on the platform, and of the others."""
         return (*force_signals(PLATFORM_DOFS), *self.extra_load_names)
 
-    def loads(self, equations: LinearEquations, omega: NDArray, columns: Sequence[int]) -> NDArray:
+    def loads(
+        self, equations: LinearEquations, omega: np.ndarray, columns: Sequence[int]
+    ) -> np.ndarray:
         """Return the loads (frequencies, loads, columns) in the order of the equations."""
         forces = np.stack([self.at(omega, column) for column in columns], axis=2)
         return reindex(forces, self.names, tuple(equations.loads), 1)
 
-    def plus(self, column: int, names: tuple[str, ...], loads: NDArray) -> WaveForce:
+    def plus(self, column: int, names: tuple[str, ...], loads: np.ndarray) -> WaveForce:
         """Return a copy with further named loads (frequencies, loads) at one heading."""
         all_names = tuple(dict.fromkeys((*self.names, *names)))
         drag = np.array(reindex(self.drag, self.names, all_names))
@@ -190,7 +192,7 @@ class WaveForce:
             extra_load_names=all_names[6:],  # they follow the six platform loads
         )
 
-    def at(self, omega: ArrayLike, column: int) -> NDArray:
+    def at(self, omega: ArrayLike, column: int) -> np.ndarray:
         """Return the complex loads (frequencies, loads) per metre of wave amplitude.
 
         `omega` is in rad/s, and `column` is the index of the wave heading. The six platform loads
@@ -208,7 +210,7 @@ class WaveForce:
         return loads
 
 
-def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) -> WaveForce:
+def wave_loads(equations: LinearEquations, response: Response, raos: np.ndarray) -> WaveForce:
     """Recover the wave loads of a load case, including its linearised drag, from its solution.
 
     The total loads are known: the forces sum to zero, and the channels equal the `raos` (headings,
@@ -253,7 +255,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     )
 
 
-def _rounding_error(per_motion: NDArray, motion: NDArray) -> NDArray:
+def _rounding_error(per_motion: np.ndarray, motion: np.ndarray) -> np.ndarray:
     """Return the rounding error (loads,) of the loads due to a motion, from their largest term.
 
     The loads are sums over the DOFs of `per_motion` (frequencies, loads, dofs) times the `motion`
@@ -340,7 +342,7 @@ def fit_wave_force(
     )
 
 
-def _extended_grid(band: NDArray) -> NDArray:
+def _extended_grid(band: np.ndarray) -> np.ndarray:
     """Return the ascending frequencies of a `band` [rad/s], with further ones on both sides.
 
     Those just above the band are close enough to resolve the fading of the wave force.
@@ -351,7 +353,7 @@ def _extended_grid(band: NDArray) -> NDArray:
     return np.concatenate([below, band, above])
 
 
-def _load_weights(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
+def _load_weights(force: np.ndarray, targets: ForceTargets, scale: float) -> np.ndarray:
     """Return the weight (loads,), from 0 to 1, of each wave load in the fit of the state space.
 
     `force` (frequencies, loads) holds the loads per wave amplitude, the six on the platform first.
@@ -372,28 +374,28 @@ def _load_weights(force: NDArray, targets: ForceTargets, scale: float) -> NDArra
     return weights
 
 
-def fading(omega: NDArray, high: float) -> NDArray:
+def fading(omega: np.ndarray, high: float) -> np.ndarray:
     """Return factors (frequencies,) that fall from 1 to 0 above a frequency."""
     return np.cos(np.pi / 2 * np.clip((omega / high - 1) / _FADE, 0, 1)) ** 2
 
 
-def acting_forces(force: NDArray, scale: float) -> NDArray:
+def acting_forces(force: np.ndarray, scale: float) -> np.ndarray:
     """Return which platform loads (frequencies, 6) exceed rounding, at a `frequency_factor`."""
     peak = np.abs(force).max(axis=0) / np.repeat([1.0, _LEVER / scale**2], 3)
     return peak > _ROUNDING * peak.max()
 
 
 def fit_excitation(
-    omega: NDArray,
-    force: NDArray,
-    in_band: NDArray,
+    omega: np.ndarray,
+    force: np.ndarray,
+    in_band: np.ndarray,
     targets: ForceTargets,
-    force_weight: NDArray,
-    acting: NDArray,
+    force_weight: np.ndarray,
+    acting: np.ndarray,
     *,
     shifts: Sequence[tuple[float, int]] = _SHIFTS,
     robust: bool = False,
-) -> tuple[NDArray, NDArray, float, float]:
+) -> tuple[np.ndarray, np.ndarray, float, float]:
     """Return a causal fit of a force that is delayed by a time shift.
 
     The poles are those of the impulse response of the delayed force, and narrow ones where the
@@ -482,7 +484,7 @@ def _with_more_poles(fit: _ForceFit, *, has_longer_shift: bool) -> tuple[float, 
     return min(fits, key=lambda f: f[0])
 
 
-def _impulse_response(omega: NDArray, force: NDArray, shift: float) -> NDArray:
+def _impulse_response(omega: np.ndarray, force: np.ndarray, shift: float) -> np.ndarray:
     """Return samples (times, loads) of h(t) = Re ∫ F(ω) exp(iω (t − shift)) dω from t = 0.
 
     This is the impulse response of the wave force F (frequencies, loads), delayed by `shift` [s].
@@ -507,7 +509,7 @@ def _impulse_response(omega: NDArray, force: NDArray, shift: float) -> NDArray:
     return (np.exp(1j * np.outer(time - shift, grid)) @ values).real
 
 
-def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> NDArray:
+def _impulse_poles(omega: np.ndarray, force: np.ndarray, shift: float, order: int) -> np.ndarray:
     """Return poles [rad/s], one of each pair, for a force (frequencies, loads) with a delay [s].
 
     They are those of a realisation of its impulse response with at most `order` states.
@@ -525,7 +527,7 @@ def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> 
     return np.concatenate([-_SLOW_DECAYS + 0j, stable_poles])
 
 
-def _transition_matrix(impulse: NDArray, order: int) -> NDArray:
+def _transition_matrix(impulse: np.ndarray, order: int) -> np.ndarray:
     """Return the matrix A of a sampled system with the impulse response h[k] = C Aᵏ b.
 
     `impulse` is h (times, loads). At most `order` states are chosen by the singular values of its
@@ -555,13 +557,13 @@ class _ForceFit:
 
     def __init__(
         self,
-        omega: NDArray,
-        force: NDArray,
-        in_band: NDArray,
+        omega: np.ndarray,
+        force: np.ndarray,
+        in_band: np.ndarray,
         targets: ForceTargets,
-        force_weight: NDArray,
-        acting: NDArray,
-        poles: NDArray,
+        force_weight: np.ndarray,
+        acting: np.ndarray,
+        poles: np.ndarray,
         shift: float,
     ) -> None:
         """Build the basis of the poles, and the weighted equations of the two aims of the fit.
@@ -593,7 +595,7 @@ class _ForceFit:
         self.wanted_force = side_by_side(force * np.exp(-1j * omega * shift)[:, None])
         self.force_weight = np.concatenate([force_weight, force_weight], axis=1)
 
-    def _set_poles(self, poles: NDArray) -> None:
+    def _set_poles(self, poles: np.ndarray) -> None:
         self.poles = poles
         self.basis, self.to_fractions = orthogonal(partial_fractions(self.s, poles))
         self.basis_parts = parts(self.basis, axis=1)
@@ -605,7 +607,7 @@ class _ForceFit:
         fit.weight = np.sqrt(self.weight)  # retains half of the reweighting
         return fit
 
-    def solve(self, rounds: int) -> tuple[NDArray, float, float]:
+    def solve(self, rounds: int) -> tuple[np.ndarray, float, float]:
         """Reduce the largest error by rounds of Lawson's reweighting, which a later call continues.
 
         Returns the best coefficients (states, loads), their largest error of a response, and its
@@ -622,7 +624,7 @@ class _ForceFit:
         worst_error, unknowns, worst_omega = min(solutions, key=lambda solution: solution[0])
         return self.to_fractions @ unknowns, worst_error, worst_omega
 
-    def solve_robustly(self, rounds: int) -> tuple[NDArray, float]:
+    def solve_robustly(self, rounds: int) -> tuple[np.ndarray, float]:
         """Return coefficients (states, loads) with Cauchy's weights, and the largest error."""
         error = np.zeros(len(self.omega))
         for _ in range(rounds):
@@ -630,7 +632,7 @@ class _ForceFit:
             error = self._errors(x)
         return self.to_fractions @ x, float(error.max())
 
-    def _least_squares(self, weight: NDArray) -> NDArray:
+    def _least_squares(self, weight: np.ndarray) -> np.ndarray:
         """Return the unknowns (functions, loads) for a weight at each frequency of the band."""
         normal, right = self._normal_equations(weight)
         # A unit diagonal and a small ridge keep the Cholesky factorisation from failing.
@@ -639,13 +641,13 @@ class _ForceFit:
         solution = cho_solve(cho_factor(normal), right / scale) / scale
         return solution.reshape(-1, self.basis.shape[1]).T
 
-    def _errors(self, x: NDArray) -> NDArray:
+    def _errors(self, x: np.ndarray) -> np.ndarray:
         """Return the largest error of the responses at each frequency of the band."""
         force = self.basis[self.in_band] @ x
         ratio = np.einsum("nij,nj->ni", self.ratio_matrix, side_by_side(force))
         return np.abs(ratio - self.wanted_ratio).max(axis=1)
 
-    def _normal_equations(self, weight: NDArray) -> tuple[NDArray, NDArray]:
+    def _normal_equations(self, weight: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return matrix and right side of the normal equations, for weights (frequencies,).
 
         At one frequency, the fitted wave force f (real parts, then imaginary parts) has the cost

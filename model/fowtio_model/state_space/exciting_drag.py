@@ -13,7 +13,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.frequencies import integration_weights
@@ -31,7 +30,7 @@ def with_exciting_drag(waves: WaveForce) -> WaveForce:
     return replace(waves, drag=drag, extra_load_names=(*waves.extra_load_names, *EXCITING_DRAG))
 
 
-def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> NDArray:
+def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: np.ndarray) -> np.ndarray:
     """Return the relative increase (6,) of the waves' drag force over that of a reference case.
 
     The growth g minimises Σ S Δω |F − (1 + g) F₀|², where F is the drag of `waves` and F₀ that of
@@ -48,7 +47,7 @@ def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> ND
     return np.divide(product, square, out=np.zeros(6), where=square > 1e-10 * square.max())
 
 
-def grown_filter(fit: ExcitationFit, growth: NDArray) -> ExcitationFit:
+def grown_filter(fit: ExcitationFit, growth: np.ndarray) -> ExcitationFit:
     """Return the wave filter for an operating point with more drag than the fitted load case.
 
     The exciting drag is the part of the wave force that is due to linearised drag. It is multiplied
@@ -64,7 +63,7 @@ def grown_filter(fit: ExcitationFit, growth: NDArray) -> ExcitationFit:
     return replace(fit, c=c, error=fit.error[~is_drag], extra_load_names=others)
 
 
-def growth_ports(growth: NDArray) -> list[Port]:
+def growth_ports(growth: np.ndarray) -> list[Port]:
     """Return the inputs through which a table of wave loads adds the growth (6,)."""
     forces = force_signals(PLATFORM_DOFS).items()
     return [

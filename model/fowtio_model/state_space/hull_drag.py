@@ -26,7 +26,6 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.dofs import PLATFORM, reindex
 from fowtio_model.dynamics.force import Force, LinearisedForce, LinearTerms
@@ -80,21 +79,24 @@ class HullDrag:
         Its turbulence intensity.
     """
 
-    position: NDArray
-    direction: NDArray
-    motion: NDArray
-    force: NDArray
-    current: NDArray
-    one_sided: NDArray
-    squares: NDArray
-    damping: NDArray
-    mean: NDArray
+    position: np.ndarray
+    direction: np.ndarray
+    motion: np.ndarray
+    force: np.ndarray
+    current: np.ndarray
+    one_sided: np.ndarray
+    squares: np.ndarray
+    damping: np.ndarray
+    mean: np.ndarray
     height: float
-    intensity: NDArray
+    intensity: np.ndarray
 
     def element_forces(
-        self, velocity: NDArray, borgman_square: NDArray | float = 0.0, water: NDArray | float = 0.0
-    ) -> NDArray:
+        self,
+        velocity: np.ndarray,
+        borgman_square: np.ndarray | float = 0.0,
+        water: np.ndarray | float = 0.0,
+    ) -> np.ndarray:
         """Return the drag (samples, elements, 6) at platform velocities, less the drag at rest.
 
         The drag is K √(b² + |r|²) r in the relative flow r. `velocity` has the shape (samples, 6).
@@ -102,7 +104,7 @@ class HullDrag:
         elements, 2) is the velocity of the waves [m/s].
         """
 
-        def signed_square(flow: NDArray) -> NDArray:
+        def signed_square(flow: np.ndarray) -> np.ndarray:
             speed = np.sqrt(borgman_square + (flow**2).sum(axis=-1, keepdims=True))
             # A one-sided plate has the further term r², along its first direction.
             return (speed + self.one_sided[:, None] * flow[..., :1]) * flow
@@ -112,7 +114,7 @@ class HullDrag:
         change = signed_square(flow) - signed_square(self.current)
         return np.einsum("tea,eai->tei", change, self.force)
 
-    def equivalent_velocities(self, point: int) -> NDArray:
+    def equivalent_velocities(self, point: int) -> np.ndarray:
         """Return velocity amplitudes (6,) [m/s, rad/s] for the damping of an operating point.
 
         A harmonic motion of this size loses as much energy by the damping as by the quadratic drag
@@ -128,9 +130,9 @@ class HullDrag:
 def hull_drag(
     drag: MorisonDrag,
     responses: Sequence[Response],
-    third_order: NDArray,
+    third_order: np.ndarray,
     height: float,
-    intensity: NDArray,
+    intensity: np.ndarray,
 ) -> HullDrag:
     """Return the hull's quadratic drag for a simulation, as elements with two directions each.
 
@@ -188,7 +190,7 @@ def _platform_motion(response: Response) -> Motion:
     coherent = reindex(response.motion, dofs, PLATFORM.dofs, 0)
     spectra = np.vstack([response.excitation.stacked(coherent.shape[1]), np.maximum(values.T, 0)])
 
-    def receptance() -> NDArray:
+    def receptance() -> np.ndarray:
         inverse = np.linalg.inv(response.dynamic_stiffness)
         return np.moveaxis(reindex(inverse, dofs, PLATFORM.dofs, 1, 2), 0, -1)[None]
 
@@ -214,7 +216,7 @@ def _terms(force: Force, response: Response) -> LinearTerms:
     return linearised.terms(linearised.update(_platform_motion(response), coefficients=None))
 
 
-def _mean_drag(drag: MorisonDrag, response: Response) -> NDArray:
+def _mean_drag(drag: MorisonDrag, response: Response) -> np.ndarray:
     """Return the mean drag (6,) of the random velocities, below and above still water."""
     submerged = _terms(MeanDrag(drag), response).mean_force
     mean = np.zeros(6) if submerged is None else submerged[0]
@@ -229,7 +231,7 @@ def _third_order(drag: MorisonDrag, response: Response) -> ThirdOrderDrag:
     return ThirdOrderDrag(drag, beside_drift_damping=is_damping_drift)
 
 
-def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
+def exciting_drag(drag: MorisonDrag, response: Response) -> np.ndarray:
     """Return the linearised drag (headings, frequencies, 6) per metre of wave [N/m, N m/m].
 
     It is the part of the drag that the velocity of the water causes, as linearised in `response`.
@@ -242,7 +244,7 @@ def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
     return total
 
 
-def _squares(problem: DragProblem, response: Response, element_motion: NDArray) -> NDArray:
+def _squares(problem: DragProblem, response: Response, element_motion: np.ndarray) -> np.ndarray:
     """Return the squared velocities (elements, 3, 2) of the averaged drag in a load case [m²/s²].
 
     Averaged over the random relative velocity, the drag in a flow r is K √(b² + |r|²) r, with the
@@ -254,7 +256,7 @@ def _squares(problem: DragProblem, response: Response, element_motion: NDArray) 
     elements per platform velocity.
     """
 
-    def squares_of(motion: Motion) -> NDArray:
+    def squares_of(motion: Motion) -> np.ndarray:
         # The first elements belong to members, and feel the velocity relative to the waves. The
         # others stand for the columns of the quadratic damping matrix, and feel their own velocity.
         own_covariance = element_motion @ motion.velocity_covariance[0] @ element_motion.mT
@@ -276,8 +278,8 @@ def _squares(problem: DragProblem, response: Response, element_motion: NDArray) 
 
 
 def third_order_damping(
-    drag: MorisonDrag, response: Response, frequency: NDArray, shape: NDArray
-) -> NDArray:
+    drag: MorisonDrag, response: Response, frequency: np.ndarray, shape: np.ndarray
+) -> np.ndarray:
     """Return a constant matrix B (6, 6) that damps modes as a response's third-order drag does.
 
     It satisfies B φ = B(ω) φ for each mode, with its `frequency` ω [rad/s] and its real platform
@@ -318,7 +320,7 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
     )
 
 
-def _greedy_cubature(directions: NDArray, target: NDArray) -> tuple[list[int], NDArray]:
+def _greedy_cubature(directions: np.ndarray, target: np.ndarray) -> tuple[list[int], np.ndarray]:
     """Return a few elements, and weights ≥ 0 with which they sum to nearly the `target` (samples,).
 
     Each element is a column of unit length in `directions` (samples, elements).
@@ -335,7 +337,7 @@ def _greedy_cubature(directions: NDArray, target: NDArray) -> tuple[list[int], N
     return chosen, weights
 
 
-def _sampled_forces(drag: HullDrag) -> NDArray:
+def _sampled_forces(drag: HullDrag) -> np.ndarray:
     """Return normalised drag forces (samples, elements) to which `with_fewer_elements` is fitted.
 
     Random platform velocities are applied in still water, in the averaged flow of the load case,
@@ -362,7 +364,7 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     return forces.mT.reshape(-1, len(drag.motion))
 
 
-def _equal_drag_motions(drag: HullDrag) -> NDArray:
+def _equal_drag_motions(drag: HullDrag) -> np.ndarray:
     """Return platform motions (6, motions) that all meet a similar drag.
 
     This holds even for a spar's pitch about its centre of drag. They are the scaled eigenvectors of
@@ -375,7 +377,7 @@ def _equal_drag_motions(drag: HullDrag) -> NDArray:
     return vectors[:, resisted] / np.sqrt(values[resisted])
 
 
-def _sampled_velocities(drag: HullDrag, basis: NDArray) -> NDArray:
+def _sampled_velocities(drag: HullDrag, basis: np.ndarray) -> np.ndarray:
     """Return platform velocities (samples, 6) as random combinations of a `basis` (6, motions)."""
     # Cubes of normal numbers often let one motion dominate, as it does in a free decay.
     velocity = np.random.default_rng(0).normal(size=(_SAMPLES, basis.shape[1])) ** 3 @ basis.T
@@ -385,7 +387,7 @@ def _sampled_velocities(drag: HullDrag, basis: NDArray) -> NDArray:
     return velocity
 
 
-def _sampled_waves(drag: HullDrag) -> NDArray:
+def _sampled_waves(drag: HullDrag) -> np.ndarray:
     """Return water velocities (samples, elements, 2) along each drag element's two directions.
 
     They are the trial flows in which a reduced set of elements must reproduce the drag of the hull.

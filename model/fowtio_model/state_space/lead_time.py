@@ -13,7 +13,6 @@ Theory: docs/theory/methods.md#wave-excitation
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.frequencies import integration_weights
@@ -49,7 +48,7 @@ _LOSS_FACTOR = 0.01  # keeps an undamped resonance from taking all the weight
 _MINOR = 0.05  # of the largest σ of the same unit: smaller channels are compared with this part
 
 
-def broad_spectrum(equations: LinearEquations, omega: NDArray) -> NDArray:
+def broad_spectrum(equations: LinearEquations, omega: np.ndarray) -> np.ndarray:
     """Return the shape of a wave spectrum that spans the usual seas, at omega [rad/s]."""
     low, high = np.multiply(_BROAD_BAND, frequency_factor(equations.system.time_scale))
     return np.exp(-((low / omega) ** 4)) / (1 + (omega / high) ** 5)
@@ -59,8 +58,8 @@ def fit_with_lead(
     equations: LinearEquations,
     waves: WaveForce,
     column: int,
-    omega: NDArray,
-    sea: NDArray,
+    omega: np.ndarray,
+    sea: np.ndarray,
     lead_time: float,
 ) -> ExcitationFit:
     """Return the filter from the elevation, a lead time [s] ahead, to the six platform loads.
@@ -123,7 +122,7 @@ def fit_with_lead(
     return ExcitationFit(a=a, b=b, c=c, shift=lead_time, error=error)
 
 
-def _filter_poles(lead_time: float, top: float, scale: float) -> NDArray:
+def _filter_poles(lead_time: float, top: float, scale: float) -> np.ndarray:
     """Return the fixed poles [rad/s] of the wave filter, one of each conjugate pair.
 
     They cover a band that ends at `top` [rad/s], for an impulse response that lasts `_MEMORY`
@@ -135,7 +134,9 @@ def _filter_poles(lead_time: float, top: float, scale: float) -> NDArray:
     return np.r_[-scale * _SLOW_DECAYS, oscillating]
 
 
-def _weights(omega: NDArray, spectrum: NDArray, raos: NDArray, units: tuple[str, ...]) -> NDArray:
+def _weights(
+    omega: np.ndarray, spectrum: np.ndarray, raos: np.ndarray, units: tuple[str, ...]
+) -> np.ndarray:
     """Return the weights S Δω / σ² (frequencies, channels) of squared errors of the RAOs."""
     energy = spectrum * integration_weights(omega)
     std = np.sqrt(energy @ np.abs(raos) ** 2)
@@ -143,7 +144,7 @@ def _weights(omega: NDArray, spectrum: NDArray, raos: NDArray, units: tuple[str,
     return energy[:, None] / np.where(std > 0, std, np.inf) ** 2
 
 
-def _least_squares(basis: NDArray, gain: NDArray, force: NDArray) -> NDArray:
+def _least_squares(basis: np.ndarray, gain: np.ndarray, force: np.ndarray) -> np.ndarray:
     """Return the real x (states, loads) that minimises Σ |gain (basis x − force)|² over frequency.
 
     The shapes are `basis` (frequencies, states), `gain` (frequencies, responses, loads) and `force`

@@ -14,7 +14,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import about_axis, attitude
 from fowtio_model.mooring.connections import after_failure
@@ -56,12 +55,12 @@ class LegFrame:
         Direction from the anchor to the fairlead before the leg has turned [rad].
     """
 
-    anchor: NDArray
-    fairlead: NDArray
+    anchor: np.ndarray
+    fairlead: np.ndarray
     azimuth: float
     upright: bool
 
-    def offsets(self, coordinates: NDArray) -> NDArray:
+    def offsets(self, coordinates: np.ndarray) -> np.ndarray:
         """Return the positions (..., 6) of the platform at coordinates (..., 6)."""
         chord, side, turn = np.unstack(coordinates[..., :3], axis=-1)
         other_side = np.sqrt(chord**2 - side**2)
@@ -93,10 +92,10 @@ class LegTable:
     """
 
     frame: LegFrame
-    nodes: tuple[NDArray, ...]
+    nodes: tuple[np.ndarray, ...]
     is_slack_below: bool
-    values: NDArray
-    steady: NDArray
+    values: np.ndarray
+    steady: np.ndarray
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -119,11 +118,11 @@ class FailingMoorings:
     """
 
     tables: tuple[LegTable, ...]
-    intact: NDArray
-    successor: NDArray
-    leg: NDArray
-    place: NDArray
-    carried: NDArray
+    intact: np.ndarray
+    successor: np.ndarray
+    leg: np.ndarray
+    place: np.ndarray
+    carried: np.ndarray
     is_dynamic: bool
 
     @property
@@ -139,7 +138,9 @@ class FailingMoorings:
         return {f"Leg{k}{name}": unit for k in legs for name, unit in units.items()}
 
 
-def failing_moorings(mooring: MooringSystem, origin: NDArray, buoyancy: float) -> FailingMoorings:
+def failing_moorings(
+    mooring: MooringSystem, origin: np.ndarray, buoyancy: float
+) -> FailingMoorings:
     """Return the tables of moorings about the mean position `origin` (6,) of their floater.
 
     Each table ends at a tenth of the floater's `buoyancy` [N], or at five times the leg's pull.
@@ -190,7 +191,7 @@ def _without_fairlead_loads(mooring: MooringSystem) -> MooringSystem:
     )
 
 
-def _damages(mooring: MooringSystem, lines: NDArray) -> list[tuple[int, ...]]:
+def _damages(mooring: MooringSystem, lines: np.ndarray) -> list[tuple[int, ...]]:
     """Return the lines of a leg, followed by those that can remain after ever more failures."""
     damages = [tuple(lines)]
     for earlier in damages:  # the list grows meanwhile
@@ -203,7 +204,7 @@ def _damages(mooring: MooringSystem, lines: NDArray) -> list[tuple[int, ...]]:
 
 
 def _leg_table(
-    leg: MooringSystem, origin: NDArray, buoyancy: float, places: NDArray, width: int
+    leg: MooringSystem, origin: np.ndarray, buoyancy: float, places: np.ndarray, width: int
 ) -> LegTable:
     """Return the table of a leg, whose lines get the `places` among `width` in its values."""
     still = replace(leg, current=None)  # the drag of a current would not turn with the leg
@@ -238,7 +239,7 @@ def _leg_table(
     return table(_SLACK_RANGES[-1])
 
 
-def _frame(leg: MooringSystem, state: MooringForces) -> tuple[LegFrame, NDArray]:
+def _frame(leg: MooringSystem, state: MooringForces) -> tuple[LegFrame, np.ndarray]:
     """Return the frame of a leg in a solved position, and the coordinates (6,) of that position."""
     fairleads, anchors = leg.points["vessel"], leg.points["fixed"]
     top = state.point_position[fairleads].mean(axis=0)
@@ -257,15 +258,15 @@ def _frame(leg: MooringSystem, state: MooringForces) -> tuple[LegFrame, NDArray]
     return frame, np.r_[np.hypot(span, height), side, 0.0, state.offset[3:]]
 
 
-def _is_one_point(positions: NDArray) -> bool:
+def _is_one_point(positions: np.ndarray) -> bool:
     return bool(np.all(positions == positions[:1]))
 
 
-def _other_nodes(leg: MooringSystem, frame: LegFrame, centre: NDArray) -> list[NDArray]:
+def _other_nodes(leg: MooringSystem, frame: LegFrame, centre: np.ndarray) -> list[np.ndarray]:
     """Return the nodes of the five coordinates after the chord, about their values `centre`."""
     chord, side, _, roll, pitch, yaw = centre
 
-    def about(middle: float, reach: float, count: int) -> NDArray:
+    def about(middle: float, reach: float, count: int) -> np.ndarray:
         steps = np.linspace(-1.0, 1.0, count) if count > 1 else np.zeros(1)
         return middle + reach * steps * np.abs(steps)  # they are closest in the middle
 
@@ -289,8 +290,8 @@ def _other_nodes(leg: MooringSystem, frame: LegFrame, centre: NDArray) -> list[N
 
 
 def _chord_nodes(
-    leg: MooringSystem, frame: LegFrame, centre: NDArray, shortest: float, largest: float
-) -> tuple[NDArray, NDArray]:
+    leg: MooringSystem, frame: LegFrame, centre: np.ndarray, shortest: float, largest: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the chords (n,) [m] of a table, and the positions (n, points, 3) of the leg's points.
 
     The chords reach from the `shortest` to the `largest` force [N]. Among many trial chords, the
@@ -320,14 +321,16 @@ def _chord_nodes(
     return trials[chosen], state.point_position[chosen]
 
 
-def _solved(leg: MooringSystem, frame: LegFrame, grid: NDArray, points: NDArray) -> MooringForces:
+def _solved(
+    leg: MooringSystem, frame: LegFrame, grid: np.ndarray, points: np.ndarray
+) -> MooringForces:
     """Solve a leg at coordinates (..., 6), from its `points` (chords, points, 3) at each chord."""
     points = np.expand_dims(points, (1, 2, 3, 4, 5))
     turned = frame.anchor + (points - frame.anchor) @ about_axis(grid[..., 2], 2).mT
     return mooring_forces(leg, frame.offsets(grid), imbalance=IMBALANCE, start=turned)
 
 
-def _about_fairlead(frame: LegFrame, state: MooringForces) -> NDArray:
+def _about_fairlead(frame: LegFrame, state: MooringForces) -> np.ndarray:
     """Return the force of a leg and its moment about the fairlead (..., 6)."""
     force, moment = np.split(state.force, 2, axis=-1)
     arm = attitude(state.offset[..., 3:]) @ frame.fairlead
@@ -338,10 +341,10 @@ def _values(
     leg: MooringSystem,
     frame: LegFrame,
     state: MooringForces,
-    turn: NDArray,
-    places: NDArray,
+    turn: np.ndarray,
+    places: np.ndarray,
     width: int,
-) -> NDArray:
+) -> np.ndarray:
     """Return the `LegTable.values` of a solved leg that has turned by angles (...) [rad]."""
     axes = about_axis(turn, 2)
     loads = _about_fairlead(frame, state).reshape(*turn.shape, 2, 3) @ axes

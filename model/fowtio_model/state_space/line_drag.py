@@ -10,7 +10,6 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import point_motion
 from fowtio_model.frequencies import integration_weights
@@ -50,9 +49,9 @@ class LineDrag:
     """
 
     outputs: tuple[str, ...]
-    growth: NDArray
-    amplitude: NDArray
-    centre: NDArray
+    growth: np.ndarray
+    amplitude: np.ndarray
+    centre: np.ndarray
     corner: float
     regular: bool = False
 
@@ -136,9 +135,9 @@ def with_dynamic_forces(
 
 def line_drag(
     outputs: tuple[str, ...],
-    nonlinearity: NDArray,
-    omega: NDArray,
-    spectra: NDArray,
+    nonlinearity: np.ndarray,
+    omega: np.ndarray,
+    spectra: np.ndarray,
     corner: float,
     regular: bool,
 ) -> LineDrag:

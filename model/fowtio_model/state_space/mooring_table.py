@@ -17,7 +17,6 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze, point_motion
 from fowtio_model.mooring.quasi_static import MeanRestoring
@@ -69,11 +68,11 @@ class MooringTable:
     """
 
     outputs: tuple[str, ...]
-    origin: NDArray
-    to_coordinates: NDArray
-    first: NDArray
-    step: NDArray
-    coefficients: NDArray
+    origin: np.ndarray
+    to_coordinates: np.ndarray
+    first: np.ndarray
+    step: np.ndarray
+    coefficients: np.ndarray
 
     def __post_init__(self) -> None:
         shape = ("n", "n", 6 + len(self.outputs), 6)
@@ -89,7 +88,7 @@ class MooringTable:
         """Names of the outputs of a state space that hold the linearised loads."""
         return tuple(f"linearised_{name}" for name in (*AXES, *self.outputs))
 
-    def loads(self, position: NDArray) -> NDArray:
+    def loads(self, position: np.ndarray) -> np.ndarray:
         """Return the loads (6 + outputs,) [N, N m] at a position (6,) within the table."""
         coordinates = self.to_coordinates @ (position - self.origin)
         spline = scipy.interpolate.NdBSpline((_knots(self.cells),) * 2, self.coefficients, k=3)
@@ -97,7 +96,7 @@ class MooringTable:
         return spline((coordinates[:2] - self.first) / self.step) @ terms
 
     def with_linear_loads(
-        self, space: StateSpace, position: NDArray, restoring: MeanRestoring
+        self, space: StateSpace, position: np.ndarray, restoring: MeanRestoring
     ) -> StateSpace:
         """Append the `COORDINATES`, and the static loads that a state space already contains.
 
@@ -127,7 +126,9 @@ class MooringTable:
         )
 
 
-def mooring_table(system: System, mean: MeanPosition, positions: Sequence[NDArray]) -> MooringTable:
+def mooring_table(
+    system: System, mean: MeanPosition, positions: Sequence[np.ndarray]
+) -> MooringTable:
     """Return the table of the static mooring loads about a mean position.
 
     In each direction, the table reaches the offset at which the restoring force is 5 % of the
@@ -185,14 +186,14 @@ def mooring_table(system: System, mean: MeanPosition, positions: Sequence[NDArra
     return table(_FRACTIONS[-1])
 
 
-def static_loads(mooring: MooringSystem, state: MooringForces) -> NDArray:
+def static_loads(mooring: MooringSystem, state: MooringForces) -> np.ndarray:
     """Return the loads (..., 6 + outputs) of solved lines, in the order of a `MooringTable`."""
     on_fairleads = fairlead_forces(mooring, state).reshape(*state.force.shape[:-1], -1)
     parts = [state.force, state.fairlead_tension, state.anchor_tension, on_fairleads]
     return np.concatenate(parts, axis=-1)
 
 
-def with_set_down(system: System, mean: MeanPosition, offset: NDArray) -> MooringState:
+def with_set_down(system: System, mean: MeanPosition, offset: np.ndarray) -> MooringState:
     """Solve the lines at horizontal offsets (..., 2) [m] from a mean position.
 
     The platform sinks until its buoyancy balances the change of the vertical mooring force.
@@ -217,7 +218,7 @@ def with_set_down(system: System, mean: MeanPosition, offset: NDArray) -> Moorin
     return state
 
 
-def _extent(system: System, mean: MeanPosition) -> NDArray:
+def _extent(system: System, mean: MeanPosition) -> np.ndarray:
     """Return the lowest and highest offsets (2, 2) [m] in x and y that are worth tabulating."""
     assert system.mooring is not None
     assert mean.mooring is not None
@@ -240,8 +241,8 @@ def _extent(system: System, mean: MeanPosition) -> NDArray:
 
 
 def _expansions(
-    mooring: MooringSystem, state: MooringForces, origin: NDArray, to_coordinates: NDArray
-) -> NDArray:
+    mooring: MooringSystem, state: MooringForces, origin: np.ndarray, to_coordinates: np.ndarray
+) -> np.ndarray:
     """Return the loads (..., loads, 6) as factors on 1, heave, roll, pitch, yaw and yaw².
 
     They are expanded about a solved `state`, for a constant offset of the fairleads. The yaw of
@@ -251,7 +252,7 @@ def _expansions(
     steps = _SMALL_MOTION * np.array([mooring.length_scale, 1.0, 1.0, 1.0])
     motions = np.linalg.inv(to_coordinates).T[2:]  # per unit of each of the four coordinates
 
-    def change(motion: NDArray) -> NDArray:
+    def change(motion: np.ndarray) -> np.ndarray:
         moved = mooring_forces(mooring, state.offset + motion, near=state)
         return static_loads(mooring, moved) - loads
 
@@ -263,11 +264,11 @@ def _expansions(
     return np.concatenate([intercept, slopes, per_yaw_squared[..., None]], axis=-1)
 
 
-def _knots(cells: int) -> NDArray:
+def _knots(cells: int) -> np.ndarray:
     return np.arange(-3.0, cells + 4)
 
 
-def _spline(values: NDArray) -> NDArray:
+def _spline(values: np.ndarray) -> np.ndarray:
     """Return the coefficients (n + 2, ...) of the uniform cubic spline through values (n, ...)."""
     cells = len(values) - 1
     # One-sided differences give the curvature at both ends. A natural spline has none there, and

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.blocks import Block
 from fowtio_model.catalogue import Location, located_at
@@ -64,7 +63,7 @@ class BaseHeights(NamedTuple):
         return cls(*(float(height - structure.reference_point[2]) for height in heights))
 
 
-def felt_accelerations(motion: NDArray, mean: NDArray, heights: BaseHeights) -> NDArray:
+def felt_accelerations(motion: np.ndarray, mean: np.ndarray, heights: BaseHeights) -> np.ndarray:
     """Return the accelerations (6, times) that give a linear turbine the loads of an exact motion.
 
     `motion` (3, 6, times) has the positions and their two derivatives, with OpenFAST's Euler
@@ -90,7 +89,9 @@ def felt_accelerations(motion: NDArray, mean: NDArray, heights: BaseHeights) -> 
     return np.vstack([linear.T, np.linalg.solve(_euler_axes(mean[3:]), spin_rate.T)])
 
 
-def exact_hull_loads(at_base: NDArray, angles: NDArray, mean: NDArray, height: float) -> NDArray:
+def exact_hull_loads(
+    at_base: np.ndarray, angles: np.ndarray, mean: np.ndarray, height: float
+) -> np.ndarray:
     """Return the `HULL_LOADS` (times, 6) for the `TOWER_BASE` loads (times, 6) at a height [m].
 
     They are turned by the Euler `angles` (times, 3) themselves, and not to first order. The axial
@@ -103,14 +104,14 @@ def exact_hull_loads(at_base: NDArray, angles: NDArray, mean: NDArray, height: f
     return np.hstack([turn.apply(force), turn.apply(moment)])
 
 
-def _euler_axes(angles: NDArray) -> NDArray:
+def _euler_axes(angles: np.ndarray) -> np.ndarray:
     """Return the axes of roll, pitch and yaw as columns (..., 3, 3), in those of the platform."""
     about_x, about_y = about_axis(angles[..., 0], 0), about_axis(angles[..., 1], 1)
     roll_axis = np.broadcast_to([1.0, 0.0, 0.0], angles.shape)
     return np.stack([roll_axis, about_x[..., 1, :], (about_y @ about_x)[..., 2, :]], axis=-1)
 
 
-def per_motion(responses: NDArray, omega: NDArray) -> NDArray:
+def per_motion(responses: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Join the last columns of responses (frequencies, outputs, inputs), the `BASE_INPUTS`, to six.
 
     These are the responses to a harmonic motion at omega [rad/s], with both of its derivatives.
@@ -152,11 +153,11 @@ def hull_loads(equations: LinearEquations) -> Block:
     return Block.of(np.hstack([to_hull, turning]), states={}, inputs=inputs, outputs=HULL_LOADS)
 
 
-def _linearised_heel(equations: LinearEquations) -> NDArray:
+def _linearised_heel(equations: LinearEquations) -> np.ndarray:
     turbine = equations.system.turbine
     return reindex(turbine.point, turbine.dofs, _ROTATIONS)
 
 
-def _further_heel(equations: LinearEquations) -> NDArray:
+def _further_heel(equations: LinearEquations) -> np.ndarray:
     """Return the mean roll, pitch and yaw [rad], from those of the turbine's linearisation."""
     return equations.outputs.select(BASE_CHANNELS[3:]).mean - _linearised_heel(equations)

@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.blocks import Block
 from fowtio_model.catalogue import point_channels
@@ -61,7 +60,7 @@ class ConnectionPoint:
     """A point where something is attached, with its force (3,) [N] in the mean position."""
 
     point: Point
-    force: Sequence[float] | NDArray = (0.0, 0.0, 0.0)
+    force: Sequence[float] | np.ndarray = (0.0, 0.0, 0.0)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -80,7 +79,7 @@ def load_port(load: str) -> str:
 
 
 def floater_space(
-    reduction: Reduction, ports: Sequence[Port], kinematic: LinearOutputs, offset: NDArray
+    reduction: Reduction, ports: Sequence[Port], kinematic: LinearOutputs, offset: np.ndarray
 ) -> StateSpace:
     """Return the floating turbine without its rotor feedback, from ports to channels.
 
@@ -146,7 +145,7 @@ def floater_space(
     )
 
 
-def _combine_motions(matrix: NDArray, per_motion: NDArray) -> NDArray:
+def _combine_motions(matrix: np.ndarray, per_motion: np.ndarray) -> np.ndarray:
     """Replace the last rows of a matrix, those of the motions, by combinations of them."""
     channels, motions = np.split(matrix, [len(matrix) - per_motion.shape[1]])
     return np.vstack([channels, per_motion @ motions])
@@ -182,7 +181,7 @@ def linear_range(
     mean: MeanPosition,
     dofs: Sequence[str],
     length_scale: float = 1.0,
-) -> NDArray:
+) -> np.ndarray:
     """Return for each DOF the deviation from a mean position that keeps the model nearly linear.
 
     Rotations may reach 15°, and heave 10 m times `length_scale`, which is 1 at full scale. Surge
@@ -291,7 +290,9 @@ def force_ports(
     units = ("N",) * 3 + ("N m",) * 3
     ports = []
 
-    def add(name: str, motion: NDArray, direct: NDArray, start: Sequence[float] | NDArray) -> None:
+    def add(
+        name: str, motion: np.ndarray, direct: np.ndarray, start: Sequence[float] | np.ndarray
+    ) -> None:
         """Add a port for each axis of a point's `motion` (3 or 6, dofs).
 
         `direct` (6, channels) is what unit loads add to the channels without any motion, and
@@ -349,12 +350,12 @@ def turning_forces(outputs: Sequence[str]) -> list[str]:
     return [name.removeprefix(LEVER) for name in outputs if name.startswith(LEVER)]
 
 
-def _arm_change(motion: NDArray, dofs: Sequence[str]) -> NDArray:
+def _arm_change(motion: np.ndarray, dofs: Sequence[str]) -> np.ndarray:
     """Return the translation (3, dofs) of a point relative to that of the platform."""
     return motion[:3] * ~np.isin(dofs, PLATFORM_DOFS[:3])
 
 
-def _heeled(motion: NDArray, dofs: Sequence[str], offset: NDArray) -> NDArray:
+def _heeled(motion: np.ndarray, dofs: Sequence[str], offset: np.ndarray) -> np.ndarray:
     """Return the motion (3 or 6, dofs) of a point about an offset, from that about rest."""
     shift = _arm_change(motion, dofs) @ offset
     heeled = np.array(motion)
@@ -362,7 +363,7 @@ def _heeled(motion: NDArray, dofs: Sequence[str], offset: NDArray) -> NDArray:
     return heeled
 
 
-def _reference_motion(system: System, structure: TurbineStructure) -> NDArray:
+def _reference_motion(system: System, structure: TurbineStructure) -> np.ndarray:
     return Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, system.dofs)
 
 
@@ -371,8 +372,8 @@ def _section_loads(
     structure: TurbineStructure,
     sections: TurbineChannels,
     channels: LinearOutputs,
-    position: NDArray,
-) -> NDArray:
+    position: np.ndarray,
+) -> np.ndarray:
     """Return the direct terms (6, channels) of unit forces and moments at a point of the tower.
 
     The loads and the `position` (3,) [m] are in platform axes. Only the sections below the point
@@ -392,16 +393,16 @@ def _section_loads(
     return reindex((rotated @ sections.transfer.T) * is_below, sections.names, channels.names)
 
 
-def _translation(point: Point, system: System) -> NDArray:
+def _translation(point: Point, system: System) -> np.ndarray:
     """Return the translation (3, dofs) of a point per unit motion about the position of rest."""
     return MovingPoint(point, system).slopes(np.zeros(len(system.dofs)))
 
 
-def _tower_top(structure: TurbineStructure) -> NDArray:
+def _tower_top(structure: TurbineStructure) -> np.ndarray:
     return np.append(structure.reference_point[:2], structure.tower.top_height)
 
 
-def _top_motion(system: System, structure: TurbineStructure) -> NDArray:
+def _top_motion(system: System, structure: TurbineStructure) -> np.ndarray:
     """Return the motion (6, dofs) of the tower top in the axes of the platform."""
     motion = tower_motion(structure.tower, system.turbine.frame, system.dofs, _tower_top(structure))
     return motion @ system.of_turbine
@@ -471,7 +472,7 @@ def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
     platform = of_platform(dofs, np.eye(6))
     yield make_outputs(DEVIATIONS, units, dofs, position=platform)
     yield make_outputs(DRAG_VELOCITIES, [f"{unit}/s" for unit in units], dofs, velocity=platform)
-    if system.rotor is not None:
+    if system.rotor_response is not None:
         # Output matrices of relative wind, nacelle velocity, nacelle pitch rate and generator slip.
         position, velocity = system.sensed
         units = ["m/s", "m/s", "rad/s", "rad/s"]
@@ -515,7 +516,7 @@ def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[Connect
     ]
 
 
-def fairlead_lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
+def fairlead_lever_stiffness(mooring: MooringSystem, state: MooringState) -> np.ndarray:
     """Return the stiffness (6, 6) of constant fairlead forces, whose arms turn with the hull.
 
     With a catenary, this is most of the yaw stiffness.

@@ -11,7 +11,6 @@ Theory: docs/theory/methods.md#frequency-dependent-forces
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.state_space.rational import (
     MIN_DAMPING,
@@ -35,7 +34,7 @@ class ProperBasis:
     functions : (frequencies, states + 1) array
     """
 
-    def __init__(self, omega: NDArray, poles: NDArray) -> None:
+    def __init__(self, omega: np.ndarray, poles: np.ndarray) -> None:
         self.poles = poles
         self.functions = np.hstack([partial_fractions(1j * omega, poles), np.ones((len(omega), 1))])
         self._parts = side_by_side(self.functions.T).T
@@ -50,11 +49,11 @@ class ProperBasis:
         is_second = self._first < np.arange(len(self._first))
         self._at_mirror = np.where(is_second, -1j, 1.0)[:, None] * at_mirror
 
-    def sums(self, weight: NDArray) -> NDArray:
+    def sums(self, weight: np.ndarray) -> np.ndarray:
         """Return Re Σ u f* (responses, functions) for weights u (frequencies, responses)."""
         return side_by_side(weight.T) @ self._parts
 
-    def products(self, weight: NDArray) -> NDArray:
+    def products(self, weight: np.ndarray) -> np.ndarray:
         """Return Re Σ u f* fᵀ (responses, functions, functions) for such weights.
 
         On the imaginary axis, 1 / ((s − p)* (s − q)) = −(1 / (s − p)* + 1 / (s − q)) / (p* + q).
@@ -65,17 +64,17 @@ class ProperBasis:
         products[:, :, -1], products[:, -1] = left, right
         return products
 
-    def _mirrored(self, sums: NDArray) -> NDArray:
+    def _mirrored(self, sums: np.ndarray) -> np.ndarray:
         """Return the part of the products that contains the sums of their first factor."""
         real, imaginary = sums[:, self._first, None], sums[:, self._second, None]
         return real * self._at_mirror.real - imaginary * self._at_mirror.imag
 
-    def numerators(self, values: NDArray, weight: NDArray) -> NDArray:
+    def numerators(self, values: np.ndarray, weight: np.ndarray) -> np.ndarray:
         """Return the coefficients (functions, responses) of a weighted least-squares fit."""
         square = weight**2
         return _solved(self.products(square), self.sums(square * values)[..., None])[..., 0].T
 
-    def denominator(self, values: NDArray, weight: NDArray) -> NDArray:
+    def denominator(self, values: np.ndarray, weight: np.ndarray) -> np.ndarray:
         """Return the coefficients (functions,) of the σ that makes N − F σ smallest.
 
         Each response F has its own numerator N, which is eliminated.
@@ -89,7 +88,7 @@ class ProperBasis:
         return _solved(reduced + energy * mean * mean.T, energy * mean)[:, 0]
 
 
-def _solved(normal: NDArray, right: NDArray) -> NDArray:
+def _solved(normal: np.ndarray, right: np.ndarray) -> np.ndarray:
     """Return the solutions (..., n, k) of normal equations (..., n, n), which it overwrites."""
     diagonal = np.einsum("...ii->...i", normal)
     diagonal += _RIDGE * diagonal + np.finfo(float).tiny
@@ -97,14 +96,14 @@ def _solved(normal: NDArray, right: NDArray) -> NDArray:
 
 
 def fit_proper(
-    omega: NDArray,
-    values: NDArray,
-    weight: NDArray,
+    omega: np.ndarray,
+    values: np.ndarray,
+    weight: np.ndarray,
     order: int,
     rounds: int = 6,
     *,
     min_damping: float = MIN_DAMPING,
-    start: NDArray | None = None,
+    start: np.ndarray | None = None,
     sufficient: float = 0.0,
 ) -> tuple[RationalFit, float]:
     """Return a vector fit with an even number of poles, and its largest weighted error.
@@ -141,7 +140,7 @@ def fit_proper(
     return min(fits, key=lambda f: f[1])
 
 
-def _near_data(poles: NDArray, omega: NDArray) -> NDArray:
+def _near_data(poles: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Limit the moduli of poles to the range from the first to ten times the last frequency.
 
     Poles above the frequencies become well damped, because no data would reveal their resonance.

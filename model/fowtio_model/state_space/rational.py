@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import lapack, null_space
 
 from fowtio_model.conventions import freeze
@@ -45,9 +45,9 @@ class RationalFit:
         Limit at high frequency.
     """
 
-    poles: NDArray
-    coefficients: NDArray
-    constant: NDArray
+    poles: np.ndarray
+    coefficients: np.ndarray
+    constant: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, poles=("k",), coefficients=("b", "c"), constant=("c",))
@@ -57,7 +57,7 @@ class RationalFit:
         """Number of states of one function."""
         return len(self.coefficients)
 
-    def __call__(self, omega: ArrayLike) -> NDArray:
+    def __call__(self, omega: ArrayLike) -> np.ndarray:
         """Return the values (frequencies, responses) at omega [rad/s]."""
         s = 1j * np.asarray(omega, dtype=float)
         return partial_fractions(s, self.poles) @ self.coefficients + self.constant
@@ -74,29 +74,29 @@ class RationalBasis:
         False also admits functions that approach the constant as 1/s.
     """
 
-    def __init__(self, poles: NDArray, steep: bool = True) -> None:
+    def __init__(self, poles: np.ndarray, steep: bool = True) -> None:
         self.poles = poles
         _, drive = realisation(poles)
         # At high frequency the partial fractions tend to drive / s, which steep functions cancel.
         self.space = null_space(drive[None]) if steep else np.eye(len(drive))
 
-    def __call__(self, s: NDArray) -> NDArray:
+    def __call__(self, s: np.ndarray) -> np.ndarray:
         """Return the basis (frequencies, functions) at s [rad/s]. The last is the constant."""
         basis = partial_fractions(s, self.poles) @ self.space
         return np.concatenate([basis, np.ones((len(basis), 1))], axis=1)
 
-    def combine(self, coefficients: NDArray) -> RationalFit:
+    def combine(self, coefficients: np.ndarray) -> RationalFit:
         """Return the fit with the coefficients (functions, responses) in this basis."""
         return RationalFit(
             poles=self.poles, coefficients=self.space @ coefficients[:-1], constant=coefficients[-1]
         )
 
-    def coefficients(self, fit: RationalFit) -> NDArray:
+    def coefficients(self, fit: RationalFit) -> np.ndarray:
         """Return the coefficients (functions, responses) of a fit with the same poles."""
         return np.concatenate([self.space.T @ fit.coefficients, fit.constant[None]])
 
 
-def partial_fractions(s: NDArray, poles: NDArray) -> NDArray:
+def partial_fractions(s: np.ndarray, poles: np.ndarray) -> np.ndarray:
     """Return the real basis of partial fractions.
 
     It is 1/(s-p) for a real pole, and 1/(s-p) + 1/(s-p*) and i/(s-p) - i/(s-p*) for a pair.
@@ -125,7 +125,7 @@ def partial_fractions(s: NDArray, poles: NDArray) -> NDArray:
     return functions[:, exists]
 
 
-def realisation(poles: NDArray) -> tuple[NDArray, NDArray]:
+def realisation(poles: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return a block-diagonal A and a vector b for which (s − A)⁻¹ b are the `partial_fractions`.
 
     A real pole p has the block [p] and b = [1]. A pair σ ± iω has [[σ, ω], [−ω, σ]] and b = [2, 0].
@@ -146,7 +146,7 @@ def realisation(poles: NDArray) -> tuple[NDArray, NDArray]:
     return a, b
 
 
-def frequency_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
+def frequency_response(a: np.ndarray, b: np.ndarray, c: np.ndarray, omega: ArrayLike) -> np.ndarray:
     """Return c (i omega - a)^-1 b of a state space with block-diagonal a.
 
     With blocks of single poles or pairs, as `realisation` makes them, the eigenvectors are nearly
@@ -169,7 +169,7 @@ def frequency_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> 
     return np.tensordot(1 / (1j * np.asarray(omega)[:, None] - poles), residues, axes=1)
 
 
-def starting_poles(order: int, low: float, high: float) -> NDArray:
+def starting_poles(order: int, low: float, high: float) -> np.ndarray:
     """Return poles to start from: two or three real ones and weakly damped pairs.
 
     Parameters
@@ -192,11 +192,11 @@ def starting_poles(order: int, low: float, high: float) -> NDArray:
 
 
 def fit_rational(
-    omega: NDArray,
-    values: NDArray,
-    weight: NDArray,
-    poles: NDArray,
-    error_weight: NDArray,
+    omega: np.ndarray,
+    values: np.ndarray,
+    weight: np.ndarray,
+    poles: np.ndarray,
+    error_weight: np.ndarray,
     *,
     rounds: int = 3,
     relocations: int = 3,
@@ -241,7 +241,7 @@ def fit_rational(
     return min(fits, key=lambda f: f[1])
 
 
-def reweighted(weight: NDArray, error: NDArray) -> NDArray:
+def reweighted(weight: np.ndarray, error: np.ndarray) -> np.ndarray:
     """Return least-squares weights (..., frequencies, responses) that grow with the error.
 
     The step is shorter than that of `lawson_factor`, because the poles move as well.
@@ -250,7 +250,7 @@ def reweighted(weight: NDArray, error: NDArray) -> NDArray:
     return weight * (gain / gain.mean())
 
 
-def lawson_factor(error: NDArray, worst: float) -> NDArray:
+def lawson_factor(error: np.ndarray, worst: float) -> np.ndarray:
     """Return the factors on least-squares weights that lead towards the smallest largest error."""
     return (_LAWSON_FLOOR * worst + error) ** _LAWSON_POWER
 
@@ -260,7 +260,7 @@ def stalled(errors: Sequence[float], patience: int) -> bool:
     return min(errors) > _PROGRESS * min(errors[:-patience], default=np.inf)
 
 
-def pole_at(omega: float, decays: Sequence[float] | NDArray, poles: NDArray) -> complex:
+def pole_at(omega: float, decays: Sequence[float] | np.ndarray, poles: np.ndarray) -> complex:
     """Return a new pole at a frequency, with the decay that is furthest from the existing poles.
 
     Parameters
@@ -277,7 +277,7 @@ def pole_at(omega: float, decays: Sequence[float] | NDArray, poles: NDArray) -> 
     return complex(candidates[np.argmax(distance)])
 
 
-def orthogonal(basis: NDArray) -> tuple[NDArray, NDArray]:
+def orthogonal(basis: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return an orthogonal basis and the matrix back to the original coefficients.
 
     Parameters
@@ -302,24 +302,24 @@ def orthogonal(basis: NDArray) -> tuple[NDArray, NDArray]:
     return real + 1j * imaginary, combinations / norms[:, None]
 
 
-def parts(basis: NDArray, axis: int = 0) -> NDArray:
+def parts(basis: np.ndarray, axis: int = 0) -> np.ndarray:
     """Return the real and imaginary parts of a complex array, along a new axis."""
     return np.stack([basis.real, basis.imag], axis)
 
 
-def side_by_side(values: NDArray) -> NDArray:
+def side_by_side(values: np.ndarray) -> np.ndarray:
     """Return the columns of the real parts, followed by those of the imaginary parts."""
     return np.concatenate([values.real, values.imag], axis=1)
 
 
-def real_matrix(matrix: NDArray) -> NDArray:
+def real_matrix(matrix: np.ndarray) -> np.ndarray:
     """Return complex matrices (..., i, j) as real ones (..., 2 i, 2 j), real parts first."""
     return np.block([[matrix.real, -matrix.imag], [matrix.imag, matrix.real]])
 
 
 def normal_equations(
-    bases: Sequence[NDArray], square: NDArray, target: NDArray
-) -> tuple[NDArray, NDArray]:
+    bases: Sequence[np.ndarray], square: np.ndarray, target: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the normal equations for coupled complex responses, each in a basis of its own.
 
     At each frequency, the vector f holds the real and then the imaginary parts of the responses.
@@ -364,7 +364,7 @@ def normal_equations(
 
 
 def _least_squares(
-    omega: NDArray, values: NDArray, weight: NDArray, basis: RationalBasis
+    omega: np.ndarray, values: np.ndarray, weight: np.ndarray, basis: RationalBasis
 ) -> RationalFit:
     """Return the weighted least-squares fit of values (frequencies, responses) with given poles.
 
@@ -380,7 +380,7 @@ def _least_squares(
     return basis.combine(np.stack(coefficients, axis=1))
 
 
-def _solve_scaled(matrix: NDArray, target: NDArray) -> NDArray:
+def _solve_scaled(matrix: np.ndarray, target: np.ndarray) -> np.ndarray:
     """Solve linear least squares with columns of unit length, which improves the condition."""
     # The triangle of a QR decomposition has the same solution and norms, and is much smaller.
     triangle = _triangle(np.vstack([matrix.T, target]).T)
@@ -394,7 +394,7 @@ def _solve_scaled(matrix: NDArray, target: NDArray) -> NDArray:
     return solution / norms
 
 
-def _triangle(matrix: NDArray) -> NDArray:
+def _triangle(matrix: np.ndarray) -> np.ndarray:
     """Return R of a QR decomposition in blocks, which NumPy uses only beyond 128 columns."""
     block_size = min(8, *matrix.shape)
     reflected, _, _ = lapack.dgeqrt(block_size, matrix)
@@ -402,7 +402,9 @@ def _triangle(matrix: NDArray) -> NDArray:
     return reflected[: len(rows)] * (rows[:, None] <= np.arange(matrix.shape[1]))
 
 
-def _relocate(omega: NDArray, values: NDArray, weight: NDArray, basis: RationalBasis) -> NDArray:
+def _relocate(
+    omega: np.ndarray, values: np.ndarray, weight: np.ndarray, basis: RationalBasis
+) -> np.ndarray:
     """Return better, stable poles by one step of relaxed vector fitting (Gustavsen, 2006).
 
     The values F (frequencies, responses) are written as N / σ, where the numerators N and the
@@ -427,7 +429,9 @@ def _relocate(omega: NDArray, values: NDArray, weight: NDArray, basis: RationalB
     return stable_zeros(basis.poles, _solve_scaled(matrix, target))
 
 
-def _eliminate_numerator(numerator: NDArray, sigma_terms: NDArray, weight: NDArray) -> NDArray:
+def _eliminate_numerator(
+    numerator: np.ndarray, sigma_terms: np.ndarray, weight: np.ndarray
+) -> np.ndarray:
     """Reduce the least squares of N − F σ = 0 for one response F to equations for σ alone.
 
     `numerator` and `sigma_terms` (frequencies, functions) are N and −F σ per unit coefficient.
@@ -442,7 +446,9 @@ def _eliminate_numerator(numerator: NDArray, sigma_terms: NDArray, weight: NDArr
     return triangle[sigma, sigma]
 
 
-def stable_zeros(poles: NDArray, sigma: NDArray, min_damping: float = MIN_DAMPING) -> NDArray:
+def stable_zeros(
+    poles: np.ndarray, sigma: np.ndarray, min_damping: float = MIN_DAMPING
+) -> np.ndarray:
     """Return the zeros of σ, one of each pair, mirrored to the left and with a minimum damping.
 
     `sigma` has the coefficients c of the partial fractions of `poles`, and then the constant d.
@@ -457,6 +463,6 @@ def stable_zeros(poles: NDArray, sigma: NDArray, min_damping: float = MIN_DAMPIN
     return np.concatenate([-decay[real] + 0j, -decay[pairs] + 1j * zeros.imag[pairs]])
 
 
-def weighted_parts(matrix: NDArray, weight: NDArray) -> NDArray:
+def weighted_parts(matrix: np.ndarray, weight: np.ndarray) -> np.ndarray:
     """Return the real parts of a matrix above its imaginary parts, with weights (2, rows)."""
     return np.concatenate([weight[0][:, None] * matrix.real, weight[1][:, None] * matrix.imag])

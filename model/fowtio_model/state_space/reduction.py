@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from itertools import compress
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.blocks import Block, Signals, connect, numbered
 from fowtio_model.conventions import PLATFORM_DOFS
@@ -118,7 +117,7 @@ class Reduction:
     def connected(
         self,
         inputs: Signals,
-        loads: NDArray,
+        loads: np.ndarray,
         rotor: Block | None,
         sensors: Signals,
         *,
@@ -161,7 +160,7 @@ class Reduction:
         plain_names = dict(zip(channels.names, channels.units, strict=True))
         return replace(model, outputs={**plain_names, **sensors})
 
-    def _instant_loads(self, inputs: Signals, loads: NDArray) -> Block:
+    def _instant_loads(self, inputs: Signals, loads: np.ndarray) -> Block:
         """Return the block without states from motions, rotor signals and inputs to the loads.
 
         The loads are the generalised forces on the DOFs x, followed by the channels. With the given
@@ -275,9 +274,9 @@ def reduce_equations(
     waves: WaveForce,
     columns: Mapping[str, int],
     *,
-    data: NDArray,
-    natural: NDArray,
-    sea: NDArray,
+    data: np.ndarray,
+    natural: np.ndarray,
+    sea: np.ndarray,
     elevations: bool = True,
     fit_rotor: bool = False,
     long_shift: bool = False,
@@ -387,7 +386,7 @@ def reduce_equations(
     )
 
 
-def _channel_raos(equations: LinearEquations, waves: WaveForce, column: int) -> NDArray:
+def _channel_raos(equations: LinearEquations, waves: WaveForce, column: int) -> np.ndarray:
     """Return the RAOs (frequencies, channels) at `waves.omega` for the heading index `column`."""
     _, gain = equations.responses(waves.omega)
     return (gain @ waves.loads(equations, waves.omega, [column]))[..., 0]
@@ -397,8 +396,8 @@ def _radiation_fit(
     equations: LinearEquations,
     waves: WaveForce,
     indices: list[int],
-    data: NDArray,
-    natural: NDArray,
+    data: np.ndarray,
+    natural: np.ndarray,
     call: Caller,
 ) -> RadiationFit:
     """Fit the radiation by its effect on the responses, in waves of the heading `indices[0]`.

@@ -17,7 +17,6 @@ from itertools import compress
 from typing import Any, NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.blocks import Block, Signals, connect, numbered
 from fowtio_model.conventions import PLATFORM_DOFS
@@ -82,8 +81,8 @@ class RemainderFitter:
     def __init__(
         self,
         equations: LinearEquations,
-        omega: NDArray,
-        wave_loads: NDArray,
+        omega: np.ndarray,
+        wave_loads: np.ndarray,
         similar: Searches | None = None,
         call: Caller = operator.call,
     ) -> None:
@@ -189,7 +188,7 @@ class RemainderFitter:
         lag = Block.of([[-decay, decay], [1, 0]], state, inputs=leading_speed, outputs=state)
         return connect([lag, fit], SENSED, SIGNALS)
 
-    def misfit(self, fitted: LinearEquations, wave: int) -> tuple[tuple[str, ...], NDArray]:
+    def misfit(self, fitted: LinearEquations, wave: int) -> tuple[tuple[str, ...], np.ndarray]:
         """Return names and values (frequencies, names) of the loads that the fits miss in a wave.
 
         Interpolated or simulated frequency responses are not exactly causal, so no stable fit
@@ -207,11 +206,11 @@ class RemainderFitter:
     def _fit(
         self,
         prefix: str,
-        values: NDArray,
-        drive: NDArray,
+        values: np.ndarray,
+        drive: np.ndarray,
         inputs: Signals,
         outputs: Signals,
-        per_load: NDArray | None = None,
+        per_load: np.ndarray | None = None,
     ) -> Block:
         """Fit a transfer matrix `values` (frequencies, outputs, inputs), with poles for each input.
 
@@ -249,8 +248,8 @@ class RemainderFitter:
 
 
 def _load_sensitivity(
-    gain: NDArray, response: NDArray, in_band: NDArray, units: tuple[str, ...]
-) -> NDArray:
+    gain: np.ndarray, response: np.ndarray, in_band: np.ndarray, units: tuple[str, ...]
+) -> np.ndarray:
     """Return the largest relative change of any channel per unit load (frequencies, loads).
 
     `gain` (frequencies, channels, loads) is the absolute change. It is divided by the amplitude
@@ -263,7 +262,7 @@ def _load_sensitivity(
     return (np.abs(gain) / reference[..., None]).max(axis=1)
 
 
-def line_loads(equations: LinearEquations) -> NDArray:
+def line_loads(equations: LinearEquations) -> np.ndarray:
     """Return a mask of the loads that dynamic lines cause: platform forces and direct tensions."""
     mooring = equations.system.mooring
     acts = np.append(np.isin(equations.dofs, PLATFORM_DOFS), is_tension(equations.outputs.names))
@@ -280,8 +279,8 @@ def with_exact_tensions(equations: LinearEquations, fit: Block) -> Transfer:
 
 
 def missed_line_loads(
-    equations: LinearEquations, fit: Block, omega: NDArray, loads: NDArray
-) -> NDArray:
+    equations: LinearEquations, fit: Block, omega: np.ndarray, loads: np.ndarray
+) -> np.ndarray:
     """Return the loads (frequencies, loads, inputs) of dynamic mooring lines that a `fit` misses.
 
     `analyse` interpolates the impedance of lines across their weakly damped resonances. That is not
@@ -297,7 +296,7 @@ def missed_line_loads(
 
 
 def _fewest_poles(
-    omega: NDArray, values: NDArray, weight: NDArray, similar: PoleSearch | None = None
+    omega: np.ndarray, values: np.ndarray, weight: np.ndarray, similar: PoleSearch | None = None
 ) -> PoleSearch:
     """Fit values (frequencies, responses) with more poles until they suffice or no longer help."""
     if not values.size:
@@ -327,7 +326,7 @@ def _fewest_poles(
 
 
 def _resonant_poles(
-    omega: NDArray, values: NDArray, weight: NDArray, similar: PoleSearch | None = None
+    omega: np.ndarray, values: np.ndarray, weight: np.ndarray, similar: PoleSearch | None = None
 ) -> PoleSearch:
     """Fit values (frequencies, responses) that have the sharp resonances of mooring lines.
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.state_space.state_space import ModalForm, modal_states
 
@@ -20,7 +19,7 @@ _PROBED = np.array([0.02, 0.2, 0.7, 3.0])  # rad/s: slow drift, pitch, waves and
 _SINGLE_BITS = 24
 
 
-def with_bits(values: NDArray, bits: int, axis: int | tuple[int, ...] = ()) -> NDArray:
+def with_bits(values: np.ndarray, bits: int, axis: int | tuple[int, ...] = ()) -> np.ndarray:
     """Round real or complex numbers to a number of significant bits.
 
     The bits are counted from the largest magnitude along any `axis`, so that the smaller values
@@ -52,7 +51,7 @@ def with_needed_digits(form: ModalForm) -> ModalForm:
     output_size = _largest(is_telling * response / _largest(response, axis=0), axis=1)
     input_size = _largest(response / output_size, axis=0)
 
-    def of_mode(by_state: NDArray) -> NDArray:
+    def of_mode(by_state: np.ndarray) -> np.ndarray:
         """Give both states of a pair their joint magnitude, because each turns into the other."""
         _, first, second = modal_states(len(form.real))
         by_state[first] = by_state[second] = np.hypot(by_state[first], by_state[second])
@@ -74,13 +73,13 @@ def with_needed_digits(form: ModalForm) -> ModalForm:
     )
 
 
-def _largest(values: NDArray, axis: int) -> NDArray:
+def _largest(values: np.ndarray, axis: int) -> np.ndarray:
     """Return the largest magnitudes along an axis, which is kept; 1 where all values are zero."""
     largest = np.abs(values).max(axis=axis, keepdims=True, initial=0.0)
     return np.where(largest > 0, largest, 1.0)
 
 
-def _rounded(values: NDArray, step: NDArray) -> NDArray:
+def _rounded(values: np.ndarray, step: np.ndarray) -> np.ndarray:
     """Round to multiples of the largest power of two that does not exceed a step."""
     power = np.exp2(np.floor(np.log2(np.clip(step, 1e-250, 1e250))))
     return np.rint(values / power) * power + 0.0  # adding zero removes the sign of -0

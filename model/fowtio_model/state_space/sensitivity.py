@@ -14,7 +14,6 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 from fowtio_model.dynamics.dofs import reindex, unit_platform_forces
@@ -66,12 +65,12 @@ class ForceTargets:
         Weights of the relative errors of magnitude and phase; below 1 for small responses.
     """
 
-    omega: NDArray
-    gain: NDArray
-    inverse_size: NDArray
-    data: NDArray
-    weight: NDArray | float = 1.0
-    phase_weight: NDArray | float = 1.0
+    omega: np.ndarray
+    gain: np.ndarray
+    inverse_size: np.ndarray
+    data: np.ndarray
+    weight: np.ndarray | float = 1.0
+    phase_weight: np.ndarray | float = 1.0
 
     def __post_init__(self) -> None:
         freeze(self, omega=("n",), gain=("n", "c", "l"), inverse_size=("n", "c"))
@@ -104,14 +103,14 @@ class ResponseSensitivity:
         Frequencies of the modes [rad/s].
     """
 
-    omega: NDArray
-    gain: NDArray
-    motion: NDArray
-    inverse_size: NDArray
-    compliance: NDArray
-    radiation: NDArray
-    data: NDArray
-    natural: NDArray
+    omega: np.ndarray
+    gain: np.ndarray
+    motion: np.ndarray
+    inverse_size: np.ndarray
+    compliance: np.ndarray
+    radiation: np.ndarray
+    data: np.ndarray
+    natural: np.ndarray
 
     def __post_init__(self) -> None:
         """Make the arrays read-only, and check them for n frequencies, r responses and k modes."""
@@ -126,12 +125,12 @@ class ResponseSensitivity:
             natural=("k",),
         )
 
-    def gain_with(self, radiation: NDArray) -> NDArray:
+    def gain_with(self, radiation: np.ndarray) -> np.ndarray:
         """Return the `gain` with another K (frequencies, 6, 6) in place of that of the data."""
         change = 1j * self.omega[:, None, None] * (radiation - self.radiation)
         return self.gain @ np.linalg.inv(np.eye(6) + change @ self.compliance)
 
-    def to_radiation(self, omega: NDArray) -> NDArray:
+    def to_radiation(self, omega: np.ndarray) -> np.ndarray:
         """Return the largest relative change of a response per error of the radiation kernel K.
 
         Parameters
@@ -156,12 +155,12 @@ class ResponseSensitivity:
         return np.maximum(largest, largest.mT)  # the fit of K is symmetric
 
 
-def largest_of_unit(sizes: NDArray, units: Sequence[str]) -> NDArray:
+def largest_of_unit(sizes: np.ndarray, units: Sequence[str]) -> np.ndarray:
     """Return for each channel the largest size among the channels of its unit."""
     return np.where(np.equal.outer(units, units), sizes, 0.0).max(axis=1, initial=0.0)
 
 
-def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) -> NDArray:
+def excited(size: np.ndarray, units: Sequence[str], peak: np.ndarray | None = None) -> np.ndarray:
     """Return where responses are large enough to be compared.
 
     A response must exceed the fraction `_FAINT` of its peak, and that peak must exceed the fraction
@@ -186,8 +185,8 @@ def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) ->
 
 
 def fitting_frequencies(
-    equations: LinearEquations, data: NDArray, natural: NDArray, step: float
-) -> NDArray:
+    equations: LinearEquations, data: np.ndarray, natural: np.ndarray, step: float
+) -> np.ndarray:
     """Return the frequencies [rad/s] at which a state-space fit is compared with the exact model.
 
     Within the band of the equations, they are those of the hydrodynamic `data`, others between them
@@ -209,7 +208,11 @@ def fitting_frequencies(
 
 
 def response_sensitivity(
-    equations: LinearEquations, omega: NDArray, wave_loads: NDArray, data: NDArray, natural: NDArray
+    equations: LinearEquations,
+    omega: np.ndarray,
+    wave_loads: np.ndarray,
+    data: np.ndarray,
+    natural: np.ndarray,
 ) -> ResponseSensitivity:
     """Return the responses that a radiation fit must reproduce, and their sensitivity to it.
 
@@ -269,11 +272,11 @@ def response_sensitivity(
 def force_targets(
     exact: LinearEquations,
     fitted: LinearEquations,
-    omega: NDArray,
-    force: NDArray,
-    corrected: NDArray,
+    omega: np.ndarray,
+    force: np.ndarray,
+    corrected: np.ndarray,
     names: tuple[str, ...],
-    data: NDArray,
+    data: np.ndarray,
 ) -> ForceTargets:
     """Return the exact responses to a wave force, which the fitted equations are to reproduce.
 
@@ -282,7 +285,7 @@ def force_targets(
     rotor. `data` are the frequencies of the hydrodynamic coefficients.
     """
 
-    def gain_of(equations: LinearEquations, loss_factor: float = 0.0) -> NDArray:
+    def gain_of(equations: LinearEquations, loss_factor: float = 0.0) -> np.ndarray:
         """Return the channels per unit of the named loads, (frequencies, channels, loads)."""
         _, channels = equations.responses(omega, loss_factor)
         return reindex(channels, tuple(exact.loads), names)
@@ -327,7 +330,7 @@ def force_targets(
     )
 
 
-def _attainable(weight: NDArray, inherited: NDArray, size: NDArray) -> NDArray:
+def _attainable(weight: np.ndarray, inherited: np.ndarray, size: np.ndarray) -> np.ndarray:
     """Return factors up to 1 on the weights of responses, with which a wave filter can meet them.
 
     All arrays are (frequencies, channels). The other fits refer their errors to `SMALL` times the
@@ -341,7 +344,7 @@ def _attainable(weight: NDArray, inherited: NDArray, size: NDArray) -> NDArray:
     return np.maximum(wanted, least_weight / np.where(weight > 0, weight, 1.0))
 
 
-def _radiation_tolerance(omega: NDArray, response: NDArray, damped: NDArray) -> NDArray:
+def _radiation_tolerance(omega: np.ndarray, response: np.ndarray, damped: np.ndarray) -> np.ndarray:
     """Return the relative error due to the radiation fit that a fitted wave force may make up for.
 
     It is lower in a narrow peak, where a little added damping (`damped`) changes the `response`
@@ -354,14 +357,14 @@ def _radiation_tolerance(omega: NDArray, response: NDArray, damped: NDArray) -> 
     return np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
 
 
-def _smooth(exact: NDArray, damped: NDArray) -> NDArray:
+def _smooth(exact: np.ndarray, damped: np.ndarray) -> np.ndarray:
     """Return where added damping changes a response little, so that it is no sharp resonance."""
     return np.abs(damped - exact) < _SHARP * np.abs(exact)
 
 
 def _relevant(
-    response: NDArray, smooth: NDArray, units: Sequence[str], at_nodes: NDArray
-) -> tuple[NDArray, NDArray]:
+    response: np.ndarray, smooth: np.ndarray, units: Sequence[str], at_nodes: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Select the responses (frequencies, channels) whose relative errors count in a fit.
 
     A response counts where it is not negligible beside its channel's peak (see `excited`), and

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
 from fowtio_model.conventions import freeze
@@ -41,19 +41,19 @@ class StateSpace:
         Delay of the response to the input "elevation" [s].
     """
 
-    a: NDArray
-    b: NDArray
-    c: NDArray
-    d: NDArray
-    mean: NDArray
+    a: np.ndarray
+    b: np.ndarray
+    c: np.ndarray
+    d: np.ndarray
+    mean: np.ndarray
     inputs: tuple[str, ...]
     input_units: tuple[str, ...]
     outputs: tuple[str, ...]
     output_units: tuple[str, ...]
-    initial: NDArray
-    start: NDArray = field(default_factory=lambda: np.zeros(0))
-    shared: NDArray = field(default_factory=lambda: np.zeros(0))
-    shared_mean: NDArray = field(default_factory=lambda: np.zeros(0))
+    initial: np.ndarray
+    start: np.ndarray = field(default_factory=lambda: np.zeros(0))
+    shared: np.ndarray = field(default_factory=lambda: np.zeros(0))
+    shared_mean: np.ndarray = field(default_factory=lambda: np.zeros(0))
     initial_names: tuple[str, ...] = ()
     initial_units: tuple[str, ...] = ()
     time_shift: float = 0.0
@@ -123,24 +123,24 @@ class ModalForm:
         As in `StateSpace`.
     """
 
-    real: NDArray
-    decay: NDArray
-    frequency: NDArray
-    b: NDArray
-    c: NDArray
-    d: NDArray
-    start: NDArray
-    mean: NDArray
-    initial: NDArray
-    shared: NDArray
-    shared_mean: NDArray
+    real: np.ndarray
+    decay: np.ndarray
+    frequency: np.ndarray
+    b: np.ndarray
+    c: np.ndarray
+    d: np.ndarray
+    start: np.ndarray
+    mean: np.ndarray
+    initial: np.ndarray
+    shared: np.ndarray
+    shared_mean: np.ndarray
 
     @property
-    def a(self) -> NDArray:
+    def a(self) -> np.ndarray:
         """The block-diagonal matrix A (states, states)."""
         return realisation(np.r_[self.real, -self.decay + 1j * self.frequency])[0]
 
-    def state_response(self, omega: NDArray) -> NDArray:
+    def state_response(self, omega: np.ndarray) -> np.ndarray:
         """Return C (iω - A)⁻¹ B (frequencies, outputs, inputs), as a sum over the poles."""
         real, first, second = modal_states(len(self.real))
         # The two real states of a pair are equivalent to a complex mode and its conjugate.
@@ -160,7 +160,7 @@ def modal_states(real_poles: int) -> tuple[slice, slice, slice]:
     return slice(real_poles), slice(real_poles, None, 2), slice(real_poles + 1, None, 2)
 
 
-def transfer_functions(system: StateSpace | ModalForm, omega: ArrayLike) -> NDArray:
+def transfer_functions(system: StateSpace | ModalForm, omega: ArrayLike) -> np.ndarray:
     """Return the transfer functions of a system. The time shift is not removed.
 
     Parameters
@@ -243,7 +243,7 @@ def modal_form(system: StateSpace) -> ModalForm:
     )
 
 
-def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:
+def _eigenvectors(a: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return eigenvalues and well-conditioned eigenvectors of a matrix, changed if necessary.
 
     A nearly defective matrix gets the smallest random perturbation that separates its eigenvectors.
@@ -262,7 +262,7 @@ def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:
     )
 
 
-def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray, float]:
+def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, np.ndarray, float]:
     """Return a system with fewer states by balanced truncation.
 
     Inputs and outputs are scaled to the size of their transfer functions. The error bound, twice
@@ -325,7 +325,7 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
     return reduced, values, float(bound[keep - 1])
 
 
-def _signal_scales(system: StateSpace) -> tuple[NDArray, NDArray]:
+def _signal_scales(system: StateSpace) -> tuple[np.ndarray, np.ndarray]:
     """Return the divisors of B (inputs,) and C (outputs,) that make the peak gain of each 1.
 
     The gains are those from 0.001 to 10 rad/s, without the feedthrough D.
@@ -337,7 +337,7 @@ def _signal_scales(system: StateSpace) -> tuple[NDArray, NDArray]:
     return in_scale, out_scale
 
 
-def _root(gramian: NDArray) -> NDArray:
+def _root(gramian: np.ndarray) -> np.ndarray:
     """Return L (states, states) with L L' = a symmetric, non-negative matrix."""
     symmetric = (gramian + gramian.T) / 2
     try:

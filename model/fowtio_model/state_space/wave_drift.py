@@ -20,7 +20,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.linalg import block_diag
 
 from fowtio_model.froude import frequency_factor
@@ -53,8 +52,8 @@ class DriftForm:
         Time by which the forces are late, because the elevation is not known early enough [s].
     """
 
-    signals: NDArray
-    form: NDArray
+    signals: np.ndarray
+    form: np.ndarray
     lag: float = 0.0
 
     @property
@@ -68,7 +67,7 @@ class DriftForm:
 
 
 def fit_drift(
-    reduction: Reduction, columns: Mapping[str, int], drift: QTF, omega: NDArray, sea: NDArray
+    reduction: Reduction, columns: Mapping[str, int], drift: QTF, omega: np.ndarray, sea: np.ndarray
 ) -> DriftForm:
     """Return the second-order forces of all elevation inputs; those of two do not interact.
 
@@ -115,7 +114,7 @@ def fit_drift(
     )
 
 
-def _factors(transfer: NDArray, weight: NDArray) -> tuple[NDArray, NDArray]:
+def _factors(transfer: np.ndarray, weight: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return V (frequencies, filters) and H (6, filters, filters) with T ≈ V H Vᴴ for each force.
 
     `transfer` is T (frequencies, frequencies, 6), and `weight` (frequencies,) is proportional to

@@ -13,7 +13,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
 from fowtio_model.interpolation import interpolate
@@ -37,8 +36,8 @@ def flow_output_names(drag: HullDrag) -> tuple[str, ...]:
 
 
 def fit_flow(
-    reduction: Reduction, columns: Mapping[str, int], drag: HullDrag, exciting: NDArray
-) -> NDArray:
+    reduction: Reduction, columns: Mapping[str, int], drag: HullDrag, exciting: np.ndarray
+) -> np.ndarray:
     """Return the output matrix (6 + 2 × elements, states) of drag forces and water velocities.
 
     Parameters
@@ -67,14 +66,16 @@ def fit_flow(
     return np.hstack(coefficients)
 
 
-def filter_grid(equations: LinearEquations) -> tuple[NDArray, NDArray]:
+def filter_grid(equations: LinearEquations) -> tuple[np.ndarray, np.ndarray]:
     """Return frequencies [rad/s] and weights (frequencies,) for further outputs of a filter."""
     _, band_top = equations.band
     omega = np.linspace(0.0, 2 * band_top, _FREQUENCIES + 1)[1:]
     return omega, np.sqrt(broad_spectrum(equations, omega) + _NOISE)
 
 
-def filter_outputs(fit: ExcitationFit, omega: NDArray, target: NDArray, weight: NDArray) -> NDArray:
+def filter_outputs(
+    fit: ExcitationFit, omega: np.ndarray, target: np.ndarray, weight: np.ndarray
+) -> np.ndarray:
     """Return the output matrix (outputs, states) with which a wave filter best meets a target.
 
     `target` (frequencies, outputs) is the wanted response to the elevation at omega [rad/s], and
@@ -85,7 +86,9 @@ def filter_outputs(fit: ExcitationFit, omega: NDArray, target: NDArray, weight: 
     return _real_least_squares(weight[:, None] * states, weight[:, None] * target).T
 
 
-def with_filter_outputs(space: StateSpace, matrix: NDArray, units: Mapping[str, str]) -> StateSpace:
+def with_filter_outputs(
+    space: StateSpace, matrix: np.ndarray, units: Mapping[str, str]
+) -> StateSpace:
     """Append outputs, with their `units` by name, that combine the states of all wave filters."""
     # The states of the wave filters are the last of the shared states.
     filter_states = space.shared[len(space.shared) - matrix.shape[1] :]
@@ -99,7 +102,9 @@ def with_filter_outputs(space: StateSpace, matrix: NDArray, units: Mapping[str, 
     )
 
 
-def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray) -> StateSpace:
+def with_flow(
+    space: StateSpace, drag: HullDrag, flow: np.ndarray, growth: np.ndarray
+) -> StateSpace:
     """Append the linearised wave drag and the water velocities to the outputs of a state space.
 
     `flow` (6 + 2 × elements, states) is their output matrix from `fit_flow`. `growth` (6,) is
@@ -111,7 +116,9 @@ def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray)
     return with_filter_outputs(space, grown, dict(zip(flow_output_names(drag), units, strict=True)))
 
 
-def _water_velocity(system: System, drag: HullDrag, omega: NDArray, heading: float) -> NDArray:
+def _water_velocity(
+    system: System, drag: HullDrag, omega: np.ndarray, heading: float
+) -> np.ndarray:
     """Return the velocities (frequencies, 2 elements) along the drag directions [m/s per m]."""
     depth, gravity = system.hydro.depth, system.hydro.gravity
     intrinsic = doppler_shifted(omega, heading, system.doppler, depth, gravity)
@@ -120,7 +127,7 @@ def _water_velocity(system: System, drag: HullDrag, omega: NDArray, heading: flo
     return np.einsum("eai,eni->nea", drag.direction, velocity).reshape(len(omega), -1)
 
 
-def _real_least_squares(basis: NDArray, target: NDArray) -> NDArray:
+def _real_least_squares(basis: np.ndarray, target: np.ndarray) -> np.ndarray:
     """Return the real matrix x that minimises |basis x - target| for complex matrices."""
     size = np.linalg.norm(basis, axis=0)
     matrix = np.vstack([basis.real, basis.imag]) / size

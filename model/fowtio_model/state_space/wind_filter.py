@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_spectra
 from fowtio_model.environment.wind import WindState, wind_spectrum
@@ -20,7 +20,7 @@ _OMEGA = 2 * np.pi * np.geomspace(1e-3, 0.3, 40)  # rad/s, below the blade-passi
 
 def rotor_gain(
     wind: WindState, rotor: RotorSensitivity | ParkedSensitivity, omega: ArrayLike
-) -> NDArray:
+) -> np.ndarray:
     """Return the amplitude of the rotor-effective wind over that at the hub, at most 1.
 
     Parameters
@@ -36,7 +36,7 @@ def rotor_gain(
     return np.minimum(np.sqrt(collective / wind_spectrum(wind, omega)), 1.0)
 
 
-def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivity) -> NDArray:
+def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivity) -> np.ndarray:
     """Return T1, T2 and T3 [s] of the filter from the hub wind to the rotor-averaged wind.
 
     The filter is H(s) = (1 + T2 s) / ((1 + T1 s) (1 + T3 s)). The logarithm of |H| is fitted to
@@ -45,7 +45,7 @@ def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivit
     gain = rotor_gain(wind, rotor, _OMEGA)
     weight = np.sqrt(wind_spectrum(wind, _OMEGA) * _OMEGA) * gain
 
-    def error(logarithms: NDArray) -> NDArray:
+    def error(logarithms: np.ndarray) -> np.ndarray:
         time_constants = np.exp(logarithms)
         return weight * np.log(np.abs(filter_response(time_constants, _OMEGA)) / gain)
 
@@ -57,7 +57,7 @@ def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivit
     return np.exp(scipy.optimize.least_squares(error, start, bounds=(shortest, np.inf)).x)
 
 
-def filter_response(time_constants: NDArray, omega: ArrayLike) -> NDArray:
+def filter_response(time_constants: np.ndarray, omega: ArrayLike) -> np.ndarray:
     """Return the response H of the `averaging_filter` with these time constants [s] at omega."""
     first_lag, lead, second_lag = (1 + 1j * np.asarray(omega) * t for t in time_constants)
     return lead / (first_lag * second_lag)

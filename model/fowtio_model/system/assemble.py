@@ -63,7 +63,7 @@ class System:
         See `QuadraticDamping`.
     current : (s, 3) array or None
         Steady current at the drag members [m/s].
-    rotor : RotorResponse or None
+    rotor_response : RotorResponse or None
         Frequency responses of a controlled rotor.
     linear_turbine : LinearTurbine
         The whole turbine. `turbine` has its matrices, with any rotor signals that act on nothing.
@@ -102,7 +102,7 @@ class System:
     quadratic_damping: np.ndarray
     quadratic_motion: np.ndarray
     current: np.ndarray | None = None
-    rotor: RotorResponse | None = None
+    rotor_response: RotorResponse | None = None
     surface_drag: SurfaceDrag | None = None
     doppler: tuple[float, ...] = ()  # see MorisonDrag
     low_frequency: str = "hold"
@@ -150,7 +150,9 @@ class System:
     @property
     def linear_forces(self) -> list[Force]:
         """The constant parts, potential flow, the closed-loop rotor and the aerodynamic lags."""
-        rotor: list[Force] = [] if self.rotor is None else [RotorFeedback(self.rotor, self.dofs)]
+        rotor: list[Force] = (
+            [] if self.rotor_response is None else [RotorFeedback(self.rotor_response, self.dofs)]
+        )
         if self.linear_turbine.has_lag:
             rotor.append(AerodynamicLag(self.linear_turbine.lag, self.linear_turbine.dofs))
         return [self.constant, PotentialFlow(self.hydro, low_frequency=self.low_frequency), *rotor]
@@ -191,10 +193,10 @@ class System:
 
         The signals are those of `SENSED`, per unit displacement and then per unit velocity.
         """
-        assert self.rotor is not None
+        assert self.rotor_response is not None
         displacement, velocity = range(2)
         relative_wind, nacelle_velocity, pitch_rate, generator_slip = range(len(SENSED))
-        nacelle = self.rotor.nacelle
+        nacelle = self.rotor_response.nacelle
         hub, pitch, blades = nacelle.output_matrix(self.dofs)
 
         out = np.zeros((2, len(SENSED), len(self.dofs)))
@@ -321,7 +323,7 @@ def assemble(
         quadratic_damping=np.zeros((6, 6)) if quadratic_damping is None else quadratic_damping,
         quadratic_motion=np.eye(6) if quadratic_motion is None else quadratic_motion,
         current=current,
-        rotor=rotor,
+        rotor_response=rotor,
         low_frequency=low_frequency,
         user_forces=tuple(user_forces),
     )
@@ -578,7 +580,7 @@ def natural_modes(
         _, of_lags_and_rotor = impedance_parts(omega)
         return of_lags_and_rotor
 
-    rotor = system.rotor.states if system.rotor else None
+    rotor = system.rotor_response.states if system.rotor_response else None
 
     def poles(omega: float) -> tuple[np.ndarray, np.ndarray]:
         """Return the oscillating poles of floater and rotor states, and their shapes."""

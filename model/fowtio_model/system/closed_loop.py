@@ -13,7 +13,6 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.describe import brief_repr
@@ -81,8 +80,8 @@ class SlowRecords:
         less those of the linear rotor.
     """
 
-    omega: NDArray
-    inputs: NDArray
+    omega: np.ndarray
+    inputs: np.ndarray
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -112,16 +111,16 @@ class RotorSimulation:
     wind: RotorInWind
     response: RotorResponse
     signals: RotorStatistics
-    damage: NDArray
+    damage: np.ndarray
     exponent: float
-    scatter: NDArray
-    omega: NDArray
-    linear_spectra: NDArray
+    scatter: np.ndarray
+    omega: np.ndarray
+    linear_spectra: np.ndarray
     slow_records: SlowRecords | None
     passes: int
     residual: float
-    std_error: NDArray
-    standard_error: Mapping[str, NDArray] = field(default_factory=dict)
+    std_error: np.ndarray
+    standard_error: Mapping[str, np.ndarray] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
@@ -172,7 +171,7 @@ class FrozenFloater:
         self._d_motion, self._d_wind = rotor.equations(omega, dofs)
         self.response = _with_residual(response.to_rotor_inputs(), rotor, self._receptance)
 
-    def receptance(self, rotor: RotorResponse) -> NDArray:
+    def receptance(self, rotor: RotorResponse) -> np.ndarray:
         """Return the motion (frequencies, dofs, signals) per unit added to a rotor's signals."""
         d_motion, _ = rotor.equations(self.response.excitation.omega, self.response.dofs)
         # The added signals move the floater, which feeds back into them.
@@ -199,7 +198,7 @@ class FrozenFloater:
         return _with_residual(replace(base, motion=motion), rotor, receptance)
 
 
-def _with_residual(response: Response, rotor: RotorResponse, receptance: NDArray) -> Response:
+def _with_residual(response: Response, rotor: RotorResponse, receptance: np.ndarray) -> Response:
     """Give a response the incoherent motion R S Rᴴ that the residual S of a rotor causes."""
     residual = rotor.residual_at(response.excitation.omega)
     if residual is None:
@@ -234,7 +233,7 @@ def replicates(
         yield changed, estimate
 
 
-def _signal_spectra(response: Response) -> NDArray:
+def _signal_spectra(response: Response) -> np.ndarray:
     """Return the PSDs (signals, frequencies) of the `ROTOR_SIGNALS`, summed over all inputs."""
     signals = [response.dofs.index(name) for name in ROTOR_SIGNALS]
     power = np.abs(response.motion[signals]) ** 2
@@ -303,7 +302,7 @@ def solve_closed_loop(
         del sample  # the next pass needs its memory
 
 
-def _relative_change(values: NDArray, before: NDArray) -> float:
+def _relative_change(values: np.ndarray, before: np.ndarray) -> float:
     """Return the largest relative change."""
     return float(np.max(np.abs(values - before) / np.where(before > 0, before, 1.0)))
 
@@ -313,9 +312,9 @@ def simulate_pass(
     response: Response,
     rotor: RotorResponse,
     records: RandomRecords,
-    thrust: NDArray,
-    probed: NDArray | None = None,
-    to_thrust: NDArray | None = None,
+    thrust: np.ndarray,
+    probed: np.ndarray | None = None,
+    to_thrust: np.ndarray | None = None,
 ) -> Sample:
     """Simulate the rotor on a floater that waves, wind and a residual thrust drive.
 
@@ -337,8 +336,8 @@ def simulate_pass(
 
 
 def equivalent_winds(
-    rotor: RotorResponse, records: RandomRecords, thrust: NDArray
-) -> tuple[NDArray, NDArray]:
+    rotor: RotorResponse, records: RandomRecords, thrust: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the wind and a residual thrust as two equivalent inputs to `Response.to_wind`.
 
     The simulated thrust is G u + r, with the linear gain G on the wind u. The residual r [N] is the
@@ -358,17 +357,17 @@ def equivalent_winds(
 class _RecordedOutputs(NamedTuple):
     """Fourier amplitudes (harmonics, outputs, records), with and without the residual thrust."""
 
-    total: NDArray
-    linear: NDArray
+    total: np.ndarray
+    linear: np.ndarray
 
 
 def _outputs_in_records(
     response: Response,
     rotor: RotorResponse,
     records: RandomRecords,
-    thrust: NDArray,
-    output_matrix: NDArray,
-    to_thrust: NDArray | None = None,
+    thrust: np.ndarray,
+    output_matrix: np.ndarray,
+    to_thrust: np.ndarray | None = None,
 ) -> _RecordedOutputs:
     """Return linear functions of the motion, such as the velocity of the hub, in each record.
 
@@ -379,7 +378,7 @@ def _outputs_in_records(
     rotor does not explain; see `simulate_pass`.
     """
 
-    def at_harmonics(transfer: NDArray) -> NDArray:
+    def at_harmonics(transfer: np.ndarray) -> np.ndarray:
         """Turn motions (frequencies, dofs) per unit input into outputs (harmonics, outputs, 1)."""
         values = fourier.interpolated(records.omega, response.excitation.omega, transfer)
         values[0] = values[0].real  # the mean has no phase
@@ -397,14 +396,14 @@ def _outputs_in_records(
     return _RecordedOutputs(total=linear + of_residual, linear=linear)
 
 
-def _monitored_output_matrix(response: Response, rotor: RotorResponse) -> NDArray:
+def _monitored_output_matrix(response: Response, rotor: RotorResponse) -> np.ndarray:
     """Return hub displacement, nacelle pitch and thrust (3, dofs) per degree of freedom."""
     return np.array(
         [*rotor.nacelle.output_matrix(response.dofs)[:2], np.isin(response.dofs, "rotor_thrust")]
     )
 
 
-def _monitored_std(response: Response, rotor: RotorResponse) -> NDArray:
+def _monitored_std(response: Response, rotor: RotorResponse) -> np.ndarray:
     """Return σ (3,) of hub displacement, nacelle pitch and thrust, which decide convergence."""
     output_matrix = _monitored_output_matrix(response, rotor)
     return np.sqrt(np.einsum("kp,pq,kq->k", output_matrix, response.covariance, output_matrix))

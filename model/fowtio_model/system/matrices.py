@@ -59,8 +59,10 @@ def system_matrices(
     # The rotor signals without mass, such as thrust and power, are not mechanical DOFs.
     masses = zip(system.dofs, np.diag(system.mass), strict=True)
     dofs = tuple(dof for dof, mass in masses if mass or dof not in ROTOR_SIGNALS)
-    if system.rotor is not None:
-        _, _, blades = system.rotor.nacelle.output_matrix(dofs)  # their downwind motion per DOF
+    if system.rotor_response is not None:
+        _, _, blades = system.rotor_response.nacelle.output_matrix(
+            dofs
+        )  # their downwind motion per DOF
         damping = thrust_slope * np.outer(blades, blades)
         source = "thrust per wind speed at constant rotor speed and blade pitch"
         parts.append(ConstantMatrices("rotor thrust damping", dofs, damping=damping, source=source))

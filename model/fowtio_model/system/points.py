@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.catalogue import POINT_NAME, Location, definition
 from fowtio_model.conventions import PLATFORM_DOFS, attitude
@@ -113,28 +112,28 @@ class MovingPoint:
         return self.point.part_of(self.system.linear_turbine.structure)
 
     @cached_property
-    def at_rest(self) -> NDArray:
+    def at_rest(self) -> np.ndarray:
         """The position (3,) [m] without any displacement, but with the yaw of the nacelle."""
         return self.positions(np.zeros((1, len(self.system.dofs))))[0]
 
-    def positions(self, offsets: NDArray) -> NDArray:
+    def positions(self, offsets: np.ndarray) -> np.ndarray:
         """Return the global positions (poses, 3) [m] at displacements (poses, dofs) of any size."""
         locate = self._on_hull if self.part == HULL else self._on_turbine
         return np.concatenate([locate(offsets[block]) for block in pieces(len(offsets), _BLOCK)])
 
-    def slopes(self, offset: NDArray) -> NDArray:
+    def slopes(self, offset: np.ndarray) -> np.ndarray:
         """Return the global translation (3, dofs) per unit motion about a displacement (dofs,)."""
         steps = _STEP * np.eye(len(offset))
         return (self.positions(offset + steps) - self.positions(offset - steps)).T / (2 * _STEP)
 
-    def _on_hull(self, offsets: NDArray) -> NDArray:
+    def _on_hull(self, offsets: np.ndarray) -> np.ndarray:
         """Return r = r₀ + R (p + Φ q), with the shapes Φ of the modes q of an elastic hull."""
         platform = reindex(offsets, self.system.dofs, PLATFORM_DOFS)
         arm = self.point.position + offsets @ self._hull_shapes.T
         return platform[:, :3] + (attitude(platform[:, 3:]) @ arm[..., None])[..., 0]
 
     @cached_property
-    def _hull_shapes(self) -> NDArray:
+    def _hull_shapes(self) -> np.ndarray:
         """The elastic translation (3, dofs) of the nearest section of the frame, in hull axes."""
         dofs = self.system.dofs
         if self.system.hull is None:
@@ -143,7 +142,7 @@ class MovingPoint:
         (translation,) = body.displacement([self.point.position])
         return reindex(translation, body.dofs, dofs) * ~np.isin(dofs, PLATFORM_DOFS)
 
-    def _on_turbine(self, offsets: NDArray) -> NDArray:
+    def _on_turbine(self, offsets: np.ndarray) -> np.ndarray:
         """Return the positions in the turbine's own `Pose`, whose base follows an elastic hull."""
         system, structure = self.system, self._kinematics.structure
         pose = Pose(

@@ -13,7 +13,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.blocks import Block
 from fowtio_model.describe import brief_repr
@@ -42,8 +41,8 @@ class Margins:
         By the Nyquist criterion, if the floater is stable with constant blade pitch and torque.
     """
 
-    omega: NDArray
-    gain: NDArray
+    omega: np.ndarray
+    gain: np.ndarray
     stable: bool
 
     __repr__ = brief_repr
@@ -81,7 +80,7 @@ class Margins:
         angle = min((abs(np.angle(-gain)) for gain, _ in crossings), default=np.inf)
         return float(angle if self.stable else -angle)
 
-    def _where_zero(self, values: NDArray) -> list[tuple[complex, float]]:
+    def _where_zero(self, values: np.ndarray) -> list[tuple[complex, float]]:
         """Return L and the frequency wherever values (frequencies,) change their sign."""
         k = np.flatnonzero(values[:-1] * values[1:] < 0)
         at = k + values[k] / (values[k] - values[k + 1])  # fractional index of each zero
@@ -97,7 +96,7 @@ class SpeedLoop:
         self._rotor = tangent.loop(closed=False)
         self._sensed = reindex(system.sensed, system.dofs, self._floater.dofs)
 
-    def plant(self, omega: NDArray, drag_damping: NDArray) -> tuple[NDArray, NDArray]:
+    def plant(self, omega: np.ndarray, drag_damping: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the open-loop response of floater and rotor, with a drag damping (6, 6).
 
         Returns
@@ -128,7 +127,7 @@ class SpeedLoop:
         phase = np.linalg.slogdet(z_motion).sign * np.linalg.slogdet(coupling).sign
         return np.concatenate([rotor_speed + slip, sensors], axis=1), phase
 
-    def margins(self, controller: Block, drag_damping: NDArray) -> Margins:
+    def margins(self, controller: Block, drag_damping: np.ndarray) -> Margins:
         """Return the loop gain and the stability of a controller, with a drag damping (6, 6).
 
         The controller C maps the `MEASURED` signals to the `CONTROLS`. With the plant P, the loop
@@ -152,7 +151,7 @@ class SpeedLoop:
         return _margins(omega, closed, broken)
 
 
-def margins_on_grid(omega: NDArray, controller: NDArray, plant: NDArray) -> Margins:
+def margins_on_grid(omega: np.ndarray, controller: np.ndarray, plant: np.ndarray) -> Margins:
     """Return the margins from the responses of a controller and of `SpeedLoop.plant`.
 
     Both are given at frequencies omega [rad/s], which must resolve the resonances of the plant.
@@ -160,7 +159,7 @@ def margins_on_grid(omega: NDArray, controller: NDArray, plant: NDArray) -> Marg
     return _margins(omega, *_determinants(controller, plant))
 
 
-def _determinants(controller: NDArray, plant: NDArray) -> tuple[NDArray, NDArray]:
+def _determinants(controller: np.ndarray, plant: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return det(I - C P) of the closed loop, and the same without the PI controller."""
     without_pi = controller.copy()
     without_pi[:, 0, 0] = 0.0  # from generator speed to blade pitch
@@ -168,12 +167,12 @@ def _determinants(controller: NDArray, plant: NDArray) -> tuple[NDArray, NDArray
     return closed, broken
 
 
-def _turns(values: NDArray) -> NDArray:
+def _turns(values: np.ndarray) -> np.ndarray:
     """Return the changes of phase [rad] of values (..., frequencies) between the frequencies."""
     return np.angle(values[..., 1:] / values[..., :-1])
 
 
-def _margins(omega: NDArray, closed: NDArray, broken: NDArray) -> Margins:
+def _margins(omega: np.ndarray, closed: np.ndarray, broken: np.ndarray) -> Margins:
     """Return loop gain and stability from the determinants of the closed and the broken loop."""
     # Nyquist criterion: over all frequencies, an integrator adds a quarter of a turn to the
     # phase of the closed loop's determinant, and each unstable pole takes half a turn.
@@ -189,7 +188,7 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     which the rotor speed participates most. An unstable pole is not paired.
     """
     # The poles of floater and closed-loop rotor, with the added mass of one typical frequency.
-    rotor = floater.system.rotor.states if floater.system.rotor else None
+    rotor = floater.system.rotor_response.states if floater.system.rotor_response else None
     assert rotor is not None
     typical_omega = floater.system.hydro.frequency_scale / 3
     poles, shapes = np.linalg.eig(floater.state_matrix(rotor, typical_omega))
@@ -211,14 +210,14 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     return frequency, float((abs(slow) + abs(fast)) / (2 * frequency))
 
 
-def _participation_factors(eigenvectors: NDArray) -> NDArray:
+def _participation_factors(eigenvectors: np.ndarray) -> np.ndarray:
     """Return the share (states, poles) of each state in each pole, from the right eigenvectors."""
     left_eigenvectors = np.linalg.inv(eigenvectors).T
     participation = np.abs(eigenvectors * left_eigenvectors)
     return participation / participation.sum(axis=0)
 
 
-def _is_natural(poles: NDArray, modes: Modes) -> NDArray:
+def _is_natural(poles: np.ndarray, modes: Modes) -> np.ndarray:
     """Return whether each pole is close to the pole ω (√(ζ² - 1) - ζ) of a natural mode."""
     ratio = modes.damping_ratio
     natural_poles = modes.frequency * (np.sqrt(ratio**2 - 1 + 0j) - ratio)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 
@@ -21,7 +20,7 @@ _SHORTEST_MEMORY = 3.0  # s
 _LEAST_NOISE = 1e-10  # of the power; without any noise, the prediction would amplify rounding
 
 
-def with_derivatives(position: NDArray, step: float, time: NDArray) -> NDArray:
+def with_derivatives(position: np.ndarray, step: float, time: np.ndarray) -> np.ndarray:
     """Return position, velocity and acceleration (3, times) at `time` [s] from a record's start.
 
     The record has samples every `step` [s]. It is continued at both ends, so that it begins and
@@ -46,7 +45,7 @@ def with_derivatives(position: NDArray, step: float, time: NDArray) -> NDArray:
     return motion + _ramp(whole[0], whole[-1], duration, inside)
 
 
-def _ramp(first: float, last: float, duration: float, time: NDArray) -> NDArray:
+def _ramp(first: float, last: float, duration: float, time: np.ndarray) -> np.ndarray:
     """Return a cycloid between two positions, with its derivatives (3, times), at times [s]."""
     omega = 2 * np.pi / duration
     angle = omega * time
@@ -54,7 +53,7 @@ def _ramp(first: float, last: float, duration: float, time: NDArray) -> NDArray:
     return (last - first) / (2 * np.pi) * shape + [[first], [0.0], [0.0]]
 
 
-def bridged(position: NDArray, step: float, missing: NDArray) -> NDArray:
+def bridged(position: np.ndarray, step: float, missing: np.ndarray) -> np.ndarray:
     """Return a record (n,) with a sample every `step` [s], whose `missing` (n,) ones are predicted.
 
     In each gap, the prediction from the past fades into that from the future. The motion then keeps
@@ -78,7 +77,7 @@ def bridged(position: NDArray, step: float, missing: NDArray) -> NDArray:
     return position
 
 
-def _continued(position: NDArray, step: float) -> NDArray:
+def _continued(position: np.ndarray, step: float) -> np.ndarray:
     """Return the positions after a record: its predicted increments, which fade to zero.
 
     A record that ends at rest stays there. Any other keeps its frequencies, so that the joint does
@@ -89,7 +88,7 @@ def _continued(position: NDArray, step: float) -> NDArray:
     return position[-1] + np.cumsum(fade * _increments(position, step, count, _MEMORY))
 
 
-def _increments(position: NDArray, step: float, count: int, memory: float) -> NDArray:
+def _increments(position: np.ndarray, step: float, count: int, memory: float) -> np.ndarray:
     """Return the next increments of a record, by linear prediction with a `memory` [s]."""
     increments = np.diff(position[-max(round(_FITTED * memory / step), 2) :])
     denominator = _burg(increments, order=min(round(memory / step), len(increments) // 3))
@@ -97,7 +96,7 @@ def _increments(position: NDArray, step: float, count: int, memory: float) -> ND
     return scipy.signal.lfilter([1.0], denominator, np.zeros(count), zi=state)[0]
 
 
-def _burg(values: NDArray, order: int) -> NDArray:
+def _burg(values: np.ndarray, order: int) -> np.ndarray:
     """Return the denominator of the autoregressive model of some values, by Burg's method.
 
     Each stage minimises the forward and backward errors of prediction, which keeps it stable.
@@ -115,7 +114,7 @@ def _burg(values: NDArray, order: int) -> NDArray:
     return denominator
 
 
-def _above_noise(power: NDArray) -> NDArray:
+def _above_noise(power: np.ndarray) -> np.ndarray:
     """Return Wiener's gain 1 − noise / power for the harmonics of a record with white noise.
 
     Two derivatives amplify noise by ω⁴ in its power, so the last digit of a file would otherwise

@@ -9,7 +9,6 @@ from collections.abc import Mapping
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.environment.wind import turbulence_sigma
@@ -29,7 +28,7 @@ _EXPLAINED = 0.6  # correlation of the motions that a heading must reach
 _HEAVE, _PITCH = 2, 4
 
 
-def harmonic_amplitudes(series: NDArray, step: float, omega: NDArray) -> NDArray:
+def harmonic_amplitudes(series: np.ndarray, step: float, omega: np.ndarray) -> np.ndarray:
     """Return the complex amplitudes (frequencies, ...) of series (times, ...) at `omega` [rad/s].
 
     A Hann window keeps out other frequencies, such as those of an initial transient.
@@ -39,7 +38,7 @@ def harmonic_amplitudes(series: NDArray, step: float, omega: NDArray) -> NDArray
     return 2 * phasors @ (series - np.average(series, axis=0, weights=window)) / window.sum()
 
 
-def sinusoid(elevation: NDArray, step: float) -> tuple[float, float] | None:
+def sinusoid(elevation: np.ndarray, step: float) -> tuple[float, float] | None:
     """Return amplitude [m] and period [s] of a regular wave; None for any other record.
 
     An elevation (times,) with a time step [s] is regular if one sinusoid has nearly all variance.
@@ -60,7 +59,7 @@ def sinusoid(elevation: NDArray, step: float) -> tuple[float, float] | None:
     return float(amplitude), float(1 / frequency)
 
 
-def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
+def flat_band(elevation: np.ndarray, step: float) -> tuple[float, float] | None:
     """Return the band [Hz] of white noise (times,); None if its spectrum is not flat.
 
     The variance of white noise accumulates linearly with the frequency. This is Bartlett's test of
@@ -83,7 +82,7 @@ def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
     return float(hertz[max(first, 1)]), float(hertz[last])
 
 
-def is_smooth(wind: NDArray, step: float) -> bool:
+def is_smooth(wind: np.ndarray, step: float) -> bool:
     """Return whether a wind (times,) at one point is a gust, step or ramp rather than turbulence.
 
     Turbulence is rough all the time. A deterministic wind is smooth at least a quarter of the time:
@@ -119,12 +118,12 @@ def turbulence_class(speed: float, std: float, duration: float | None) -> str | 
 
 
 def wave_heading(
-    elevation: NDArray,
-    motions: Mapping[int, NDArray],
+    elevation: np.ndarray,
+    motions: Mapping[int, np.ndarray],
     step: float,
     hydro: HydroCoefficients,
-    mass: NDArray,
-    stiffness: NDArray,
+    mass: np.ndarray,
+    stiffness: np.ndarray,
 ) -> float | None:
     """Return the heading [rad] of long-crested waves to the nearest 5°; None if it is not evident.
 
@@ -179,7 +178,7 @@ def wave_heading(
     return 0.0 if abs(heading) < _OBLIQUE and 0.0 in headings else heading
 
 
-def _amplitudes_in_wave_band(series: NDArray, step: float) -> tuple[NDArray, NDArray]:
+def _amplitudes_in_wave_band(series: np.ndarray, step: float) -> tuple[np.ndarray, np.ndarray]:
     """Return frequencies [rad/s] and the windowed FFT of series (times, channels) in the wave band.
 
     The first channel is the wave elevation, and the band spans 25 % to 80 % of its cumulative
@@ -194,7 +193,9 @@ def _amplitudes_in_wave_band(series: NDArray, step: float) -> tuple[NDArray, NDA
     return fourier.harmonics(len(series), step)[band], amplitudes[band]
 
 
-def _free_body_impedance(hydro: HydroCoefficients, mass: NDArray, omega: NDArray) -> NDArray:
+def _free_body_impedance(
+    hydro: HydroCoefficients, mass: np.ndarray, omega: np.ndarray
+) -> np.ndarray:
     """Return -ω² (M + A) + iω B (frequencies, 6, 6) of a floating body without stiffness."""
     rate = 1j * omega[:, None, None]
     added_mass, damping = (
@@ -204,13 +205,13 @@ def _free_body_impedance(hydro: HydroCoefficients, mass: NDArray, omega: NDArray
     return rate**2 * (mass + added_mass) + rate * damping
 
 
-def _correlation(expected: NDArray, recorded: NDArray) -> float:
+def _correlation(expected: np.ndarray, recorded: np.ndarray) -> float:
     """Return the correlation of two motions from their complex amplitudes."""
     sizes = np.linalg.norm(expected) * np.linalg.norm(recorded)
     return float(np.vdot(expected, recorded).real / sizes) if sizes else 0.0
 
 
-def _is_reversed(expected: NDArray, recorded: NDArray) -> bool:
+def _is_reversed(expected: np.ndarray, recorded: np.ndarray) -> bool:
     """Return whether recorded complex amplitudes have the opposite sign of the expected ones.
 
     A motion that tendons restrain is much smaller than expected, and its phase tells nothing.

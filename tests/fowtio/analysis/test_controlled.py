@@ -40,7 +40,7 @@ def recorded(oc4_folder):
 def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
     """A thrust of c (u - v) is a damping of c, and a force of c per m/s of wind."""
     point, slope = operating.points[0], 8e4
-    system, nacelle = point.system, point.system.rotor.nacelle
+    system, nacelle = point.system, point.system.rotor_response.nacelle
     constant = np.zeros((len(ROTOR_SIGNALS), 2), dtype=complex)
     constant[-1] = slope
     rotor = RotorResponse(
@@ -51,7 +51,7 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
         nacelle=replace(nacelle, plant=None),
     )
     spectra = point.excitation(np.geomspace(0.01, 10.0, 30), operating.cases[0].seas)
-    response = solve(replace(system, rotor=rotor), point.mean, spectra, drag="none")
+    response = solve(replace(system, rotor_response=rotor), point.mean, spectra, drag="none")
     kept = [k for k, d in enumerate(system.dofs) if d not in ROTOR_SIGNALS]
     loss = nacelle.sensors(spectra.omega, system.dofs)[:, 2:, kept]
     stiffness = response.dynamic_stiffness[:, kept]
@@ -119,7 +119,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     """From coefficients that are 20 % too small to those of AeroDyn's blades, which the files do
     not know.
     """
-    blades = operating.points[0].controlled.rotor.performance
+    blades = operating.points[0].controlled.rotor_and_controller.performance
     points = read_model(with_matrices(linearised)).turbines[-1].linearised
     assert len(points) == 3
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
@@ -140,7 +140,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
 def test_blade_data_are_not_fitted_to_linearisations(operating, linearised):
     model = read_model(linearised)
     performance = model.turbines[-1].rotor(model).performance
-    of_blades = operating.points[0].controlled.rotor.performance
+    of_blades = operating.points[0].controlled.rotor_and_controller.performance
     assert np.array_equal(performance.thrust, of_blades.thrust)
 
 

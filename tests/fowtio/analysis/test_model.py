@@ -12,7 +12,7 @@ import pytest
 
 import fowtio
 from fowtio import cache
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.formats.openfast.edit import set_values
 from fowtio.results.checks import model_alerts
@@ -48,7 +48,7 @@ def folder(oc4_folder, tmp_path):
 def figures(model, cases=(CALM, STEADY)):
     """Mean, standard deviation, DEL and maximum of the main channels."""
     names = ["PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]"]
-    found = [item.statistics.select(names) for item in analyse(model, cases, SETTINGS)]
+    found = [item.statistics.select(names) for item in solve_model(model, cases, SETTINGS)]
     return np.array([[s.mean, s.std, s.equivalent_range, s.maximum] for s in found])
 
 
@@ -118,7 +118,7 @@ def test_a_changed_linearisation_equals_the_changed_structure(models, name):
 @pytest.mark.parametrize("name", ["tower.top_height", "rotor.node_mass", "air_density"])
 def test_what_a_linearisation_cannot_represent_is_refused(models, name):
     with pytest.raises(fowtio.ModelError, match=f"{name} cannot be changed"):
-        analyse(models[TABULATED].scaled(name, 1.1), [STEADY], SETTINGS)
+        solve_model(models[TABULATED].scaled(name, 1.1), [STEADY], SETTINGS)
 
 
 def test_a_controller_without_effect_is_refused(models):

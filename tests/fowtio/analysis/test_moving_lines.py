@@ -11,6 +11,8 @@ from fowtio.analysis.analyse import point_response, solve_cases
 from fowtio.analysis.solved import point_statistics
 from fowtio.resources import case_folder
 from fowtio.results import tables
+from fowtio.results.case_result import CaseResult
+from fowtio.results.model_tables import assumptions
 from fowtio.study.building.operating_points import assemble_study
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.force import ConstantMatrices, widen
@@ -115,7 +117,10 @@ def test_the_study_switches_the_lines(storm):
     assert any("Cd 1.6" in note for note in model.model.source.notes)
     assert any("lines are quasi-static" in note for note in still.model.source.notes)
     for built, quasi_static in ((model, False), (still, True)):
-        assert any("quasi-static" in text for text in tables.assumptions(built)) is quasi_static
+        assert (
+            any("quasi-static" in text for text in assumptions(built.model, built.cases))
+            is quasi_static
+        )
 
 
 def test_ends_of_bridles(storm):
@@ -123,9 +128,8 @@ def test_ends_of_bridles(storm):
     model, loads, _ = storm
     kinds = ("fixed", "connect", "fixed", *model.model.mooring.point_kind[3:])
     mooring = replace(model.model.mooring, point_kind=kinds)
-    table = tables.mooring_tensions(
-        replace(model, model=replace(model.model, mooring=mooring)), [loads]
-    )
+    point = replace(loads.point, system=replace(loads.point.system, mooring=mooring))
+    table = tables.mooring_tensions([CaseResult.of(replace(loads, point=point))])
     names = [column.name for column in table.columns]
     ends, uplift = names.index("End A"), names.index("Anchor uplift")
     assert [row[ends] for row in table.rows] == ["anchor", "junction", "anchor"]

@@ -91,7 +91,7 @@ def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
     result = run(realisations=16)
     (alert,) = [a for a in loads_alerts(result.model, [result]) if a.code == "rotor_convergence"]
     assert "between the rotor's simulation and the floater" in alert.message
-    assert f"residual is {result.rotor.residual:.2g}" in alert.message
+    assert f"residual is {result.rotor_simulation.residual:.2g}" in alert.message
 
 
 @pytest.mark.slow

@@ -63,4 +63,4 @@ def test_the_torque_of_the_baseline_controller_saturates(baseline):
 
 def test_far_from_a_switch_nothing_is_simulated(baseline):
     results = fowtio.analyse(baseline, [steady(8.0, 4.0), steady(18.0, 4.0)])
-    assert [result.rotor for result in results] == [None, None]
+    assert [result.rotor_simulation for result in results] == [None, None]

@@ -20,12 +20,12 @@ from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.read import read_timeseries
-from fowtio.results.dataset import study_dataset
 from fowtio.study.building.operating_points import assemble_study
 from tests.support import openfast_samples as samples
 from tests.support.every_format import every_format
 from tests.support.hydro_samples import assert_equal, put, synthetic
 from tests.support.hydro_writers import ah1_text, write_nemoh
+from tests.support.models import results_of
 
 WATER = {"density": 1025.0, "gravity": 9.80665, "depth": 200.0}
 OPTIONS = ("--density", 1025, "--gravity", 9.80665, "--depth", 200)
@@ -236,7 +236,7 @@ def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
 
     loads = list(oc4_loads.values())
     path = tmp_path / "results.nc"
-    write_netcdf(path, study_dataset(oc4, loads, ()))
+    write_netcdf(path, results_of(loads).with_alerts(()).dataset())
     found = converted(path, tmp_path / "tables")
     assert "rao_real" in {Path(f).stem for f in found["files"]}
     table = pd.read_csv(tmp_path / "tables" / "std.csv", index_col=["case", "channel"])["std"]

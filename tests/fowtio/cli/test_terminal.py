@@ -20,7 +20,6 @@ from fowtio.report.table import Column, Table, columns
 from fowtio.report.terminal import print_document, to_text
 from fowtio.results.report import check_and_modes as operating_points
 from fowtio.results.report.run import run_document
-from fowtio.results.study_results import StudyResults
 
 
 def commands():
@@ -59,10 +58,10 @@ def test_version(cli):
 
 @pytest.mark.parametrize("width", [80, 100, 120])
 @pytest.mark.extended
-def test_results_fit_the_terminal(oc4, oc4_loads, width, monkeypatch, capsys):
+def test_results_fit_the_terminal(oc4_results, width, monkeypatch, capsys):
     monkeypatch.setenv("COLUMNS", str(width))
     alert = Alert(severity=WARNING, code="trial", message="word " * 60, states=("storm",))
-    results = replace(StudyResults.of(oc4, oc4_loads.values()), alerts=(alert,))
+    results = oc4_results.with_alerts([alert])
     print_document(run_document(results))
     print_document(operating_points.check_document(oc4))
     lines = capsys.readouterr().out.splitlines()

@@ -467,7 +467,7 @@ def test_wind(oc4, tmp_path):
     assert one[1, [0, 2]] == pytest.approx(12.0)  # at rest, the hub does not move
     assert gusty[:, 0].mean() == pytest.approx(11.0, abs=0.01)  # a whole period of the record
     omega = 2 * np.pi * np.geomspace(0.0003, 1.0, 2000)
-    variance = np.trapezoid(rotor_spectra(point.wind, point.rotor, omega)[0], omega)
+    variance = np.trapezoid(rotor_spectra(point.wind, point.wind_sampling, omega)[0], omega)
     assert gusty[:, 0].std() == pytest.approx(np.sqrt(variance), rel=0.01)  # bands of 5 %
     assert np.ptp(gradients[:, 0]) < 1e-5  # the series are in single precision
     assert 0 < gradients[:, 1].std() < gusty[:, 1].std()

@@ -115,7 +115,7 @@ def test_the_generator_torque_is_that_of_the_high_speed_shaft(plant):
 
 @pytest.mark.parametrize("wind", [9.0, 18.0])
 def test_the_tangent_with_dynamic_inflow_follows_the_simulation(results, wind):
-    rotor = replace(results.points[0].controlled.rotor, inflow=DynamicInflow())
+    rotor = replace(results.points[0].controlled.rotor_and_controller, inflow=DynamicInflow())
     # Off the optimum, where the table of the wind speed estimator has a kink
     torque = replace(rotor.controller.torque, tip_speed_ratio=7.37)
     rotor = replace(rotor, controller=replace(rotor.controller, torque=torque))
@@ -213,7 +213,7 @@ def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
     found = fowtio.state_space(oc4_folder / "oc4_files.fowt", STEADY, headings=[])
     assert found.u0[-1] == pytest.approx(np.radians(14.92))  # of the .lin files
     rotor = rotor_derivatives(
-        results.points[0].controlled.rotor.performance, 18, 1.267, found.u0[-1]
+        results.points[0].controlled.rotor_and_controller.performance, 18, 1.267, found.u0[-1]
     )
     shear = found.frequency_response([0.0])[0, found.outputs.index("TwrBsFxt")].real
     # OpenFAST's derivatives against our blade elements, as for the damping above.

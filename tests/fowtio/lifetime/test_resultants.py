@@ -90,7 +90,9 @@ def test_the_peaks_of_the_rotors_records_are_those_of_the_worst_direction(result
     for name, pair in COMPONENTS.items():
         projections = [combined(own, pair, row, f"at {k}") for k, row in enumerate(rows)]
         outputs = join_outputs([own, *projections])
-        found = statistics(outputs, item.response, 3600.0, rotor=item.rotor, rainflow=False)
+        found = statistics(
+            outputs, item.response, 3600.0, rotor=item.rotor_simulation, rainflow=False
+        )
         expected = found.select([f"at {k}" for k in range(len(rows))]).maximum.max()
         assert found[name].expected_maximum == pytest.approx(expected, rel=5e-3)
 

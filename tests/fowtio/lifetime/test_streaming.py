@@ -17,11 +17,11 @@ from fowtio import cache
 from fowtio.cli import app
 from fowtio.errors import ModelError
 from fowtio.forces import Force
-from fowtio.lifetime import streaming
 from fowtio.lifetime.load_table import load_table
 from fowtio.lifetime.streaming import solve_rows
 from fowtio.parallel import workers
 from fowtio.progress import sent_to
+from fowtio.results import runner
 from fowtio.results.runner import Work
 from fowtio_model.values import fingerprint
 from tests.support.models import shared_model
@@ -67,8 +67,8 @@ def stored(model, tmp_path_factory):
 
 def test_only_damaged_tasks_are_solved_again(model, stored, monkeypatch):
     (work, rows), solved, messages = stored, [], []
-    solve = streaming._solve_task
-    monkeypatch.setattr(streaming, "_solve_task", lambda *a: solved.append(a) or solve(*a))
+    solve = runner._solve_task
+    monkeypatch.setattr(runner, "_solve_task", lambda *a: solved.append(a) or solve(*a))
     first, _ = sorted(work.folder.iterdir(), key=lambda file: file.stat().st_size)
     first.write_bytes(b"PK")
     with sent_to(messages.append):
@@ -79,12 +79,12 @@ def test_only_damaged_tasks_are_solved_again(model, stored, monkeypatch):
 
 def test_other_input_does_not_reuse_a_task(model, stored, monkeypatch):
     def files(*arguments):
-        def run(function, tasks, files, *rest):
+        def run(function, tasks, files, *rest, **options):
             raise LookupError(files)
 
         with pytest.raises(LookupError) as stop:
             solve_rows(*arguments, (), Work(run, stored[0].folder))
-        return set(stop.value.args[0] or ())
+        return set(filter(None, stop.value.args[0]))
 
     same = files(model, CASES, SETTINGS)
     assert same == set(stored[0].folder.iterdir())
@@ -106,14 +106,14 @@ def test_other_input_does_not_reuse_a_task(model, stored, monkeypatch):
 
 
 def test_a_row_that_fails_leaves_the_others_of_its_batch(model, stored, monkeypatch):
-    results = streaming.iter_results
+    results = runner.iter_results
 
     def failing(operating_points, observe):
         if any(case.name == "a" for case in operating_points.cases):
             raise ModelError("does not converge")
         return results(operating_points, observe)
 
-    monkeypatch.setattr(streaming, "iter_results", failing)
+    monkeypatch.setattr(runner, "iter_results", failing)
     table = load_table(model, CASES[::2], SETTINGS)
     assert table.failed == ((CASES[0], "does not converge"),)
     # alone instead of in a batch, within the solver's tolerance

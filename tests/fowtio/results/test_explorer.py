@@ -99,7 +99,7 @@ def test_the_seas_of_the_sliders_are_combined_with_every_heading(oc4):
 
 def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch):
     """The second design is changed in Python and has no files. There is no turbine at 60 m/s."""
-    monkeypatch.setattr("fowtio.results.explorer.data._AT_ONCE", 2)
+    monkeypatch.setattr("fowtio.results.collect.Keep.max_cases", 2)
     monkeypatch.setattr(variations, "_changes", lambda *_: [{"speed": 60.0}, {"height": 5.0}])
     changed = replace(oc4.model.scaled("mooring.length", 1.01), source=None)
     both = [fowtio.analyse(model, [oc4.named_case("operating")]) for model in (oc4.model, changed)]

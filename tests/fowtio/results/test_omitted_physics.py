@@ -8,12 +8,11 @@ import pytest
 
 import fowtio
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import steady_case
 from fowtio.report.serialise import plain
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
-from fowtio.results.tables import conditions
+from fowtio.results.runner import solve_jobs
 from fowtio.study.design_physics import with_design_physics
 from fowtio_model.loads.resultants import OFFSET
 from validation.tools.third_party import SHARED
@@ -52,11 +51,11 @@ def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
 ):
     solved = []
 
-    def counted(points):
-        solved.extend(case.name for case in points.cases)
-        return solve_cases(points)
+    def counted(jobs, *arguments):
+        solved.extend(case.name for job in jobs for case in job.cases)
+        return solve_jobs(jobs, *arguments)
 
-    monkeypatch.setattr("fowtio.results.omitted_physics.solve_cases", counted)
+    monkeypatch.setattr("fowtio.results.omitted_physics.solve_jobs", counted)
     calm = steady_case(0.0)
     seas = {"mild": (1.0, 9.0), "storm": (9.0, 13.0)}
     cases = [
@@ -66,6 +65,10 @@ def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
     results = fowtio.analyse(oc4.model, cases)
     assert results.rao.size
     assert not solved
+    (warning,) = (alert for alert in results.alerts if alert.code == OMITTED_PHYSICS)
+    assert (warning.severity, warning.states) == (WARNING, ("storm",))
+    assert warning in results["storm"].alerts
+    assert warning not in results["mild"].alerts
 
     (storm,) = results.omitted_physics
     document = run_document(results)
@@ -80,12 +83,10 @@ def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
     assert plain(document.data["omitted_physics"]) == [plain(storm)]
 
     saved = fowtio.load_results(tmp_path)
-    assert saved.omitted_physics == saved["storm"].omitted_physics == (storm,)
+    assert saved.omitted_physics == (saved["storm"].omitted_physics,) == (storm,)
     assert not saved["mild"].omitted_physics
     assert [a.states for a in saved.alerts if a.code == OMITTED_PHYSICS] == [("storm",)]
     assert results.to_xarray().attrs["alerts"] == saved.data.attrs["alerts"]
-    del saved.data.attrs["omitted_physics"]  # as in a file of 1.0.0
-    assert not saved.omitted_physics
 
 
 @pytest.mark.extended
@@ -147,7 +148,8 @@ def test_the_cards_name_the_current_and_the_warnings_that_concern_them(run_seas)
     assert of_moment["tower-base moment"].startswith("stream; may be higher in calm")
     assert of_moment["offset"] == "stream"
     assert notes(states=("stream",))["offset"] == "stream; see the warnings"
-    assert [row[-1] for row in conditions(results).rows] == ["current 0.5 m/s", None]
+    conditions = results.description.conditions
+    assert [row[-1] for row in conditions.rows] == ["current 0.5 m/s", None]
 
 
 @pytest.mark.extended

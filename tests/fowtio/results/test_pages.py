@@ -17,14 +17,14 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import display_unit, dof_label, panel_label
 from fowtio.results.explorer import variations
 from fowtio.results.explorer.page import write_explorer
+from fowtio.results.model_tables import conditions_label
 from fowtio.results.report.campbell import campbell_of_points
 from fowtio.results.report.run import run_document
-from fowtio.results.study_results import StudyResults
-from fowtio.results.tables import conditions_label
 from fowtio.validation.differences import decisive
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation
 from tests.support.browser import WIDTHS, needs_chromium, started
+from tests.support.models import results_of
 
 pytestmark = [pytest.mark.extended, needs_chromium]
 
@@ -51,7 +51,7 @@ def browser(tmp_path_factory):
 def results(oc4, oc4_loads):
     """One load case with waves and turbulence, and one with oblique waves alone."""
     loads = [oc4_loads["operating"], oc4_loads["storm"]]
-    return StudyResults.of(oc4.with_cases([item.case for item in loads]), loads)
+    return results_of(loads)
 
 
 @pytest.fixture(scope="module")

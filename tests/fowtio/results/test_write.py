@@ -21,9 +21,9 @@ from hypothesis import strategies as st
 from PIL import Image
 
 import fowtio
+from fowtio import CaseResult
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.file_log import sha256
 from fowtio.formats.results import write_netcdf
@@ -32,24 +32,17 @@ from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook
 from fowtio.resources import template_folder
 from fowtio.results import tables
-from fowtio.results.dataset import study_dataset
 from fowtio.results.inputs import provenance_of
+from fowtio.results.model_tables import contributions
 from fowtio.results.report.run import write_results
 from fowtio.results.report.workbook import workbook_sheets
-from fowtio.results.study_results import StudyResults
 from fowtio.study.building.operating_points import assemble_study
 from fowtio_model.environment.sea import SeaState
 from fowtio_model.frequencies import integration_weights
 from fowtio_model.hydro.coefficients import infinite_added_mass
+from tests.support.models import results_of
 
 pytestmark = pytest.mark.extended
-
-
-def results_of(model, loads):
-    """Return solved load cases as the results of a study."""
-    points = tuple(item.point for item in loads)
-    known = OperatingPoints(model=model, settings=loads[0].settings, cases=(), points=points)
-    return StudyResults.of(known.with_cases([item.case for item in loads]), loads)
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +55,7 @@ def loads(oc4_loads):
 def folder(oc4, loads, tmp_path_factory):
     """Everything written once."""
     path = tmp_path_factory.mktemp("results") / "oc4"
-    written = write_results(results_of(oc4.model, loads), path, images=True, sheets=True)
+    written = write_results(results_of(loads), path, images=True, sheets=True)
     assert written
     assert all(p.is_file() for p in written)
     assert {*written, path / ".report.sha256"} == {p for p in path.rglob("*") if p.is_file()}
@@ -96,7 +89,7 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
         (tmp_path / "out").mkdir()
         (tmp_path / "out" / "results.nc").write_text("old")
     with pytest.raises(OSError, match="no space"):
-        write_results(results_of(oc4.model, loads), tmp_path / "out", figures=False)
+        write_results(results_of(loads), tmp_path / "out", figures=False)
     left = [p for p in tmp_path.rglob("*") if p.is_file()]
     assert [p.read_text() for p in left] == (["old"] if existing else [])
     assert [p.name for p in tmp_path.iterdir()] == (["out"] if existing else [])
@@ -107,9 +100,7 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
     shutil.copytree(folder, tmp_path / "out")
     for mine in ("notes.txt", "figures/mine.png"):
         (tmp_path / "out" / mine).write_text("keep")
-    written = write_results(
-        results_of(oc4.model, loads), tmp_path / "out", figures=False, report=False
-    )
+    written = write_results(results_of(loads), tmp_path / "out", figures=False, report=False)
     files = {p.relative_to(tmp_path / "out").as_posix() for p in written}
     assert files == {"results.nc", "results.xlsx", "used_inputs/oc4.fowt"}
     there = {p for p in (tmp_path / "out").rglob("*") if p.is_file()}
@@ -119,7 +110,7 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
 
 def test_no_states_is_an_error(oc4, tmp_path):
     with pytest.raises(ValueError, match="no load cases"):
-        write_results(StudyResults.of(oc4, []), tmp_path / "out")
+        write_results(fowtio.StudyResults(case_results=(), alerts=()), tmp_path / "out")
 
 
 class TestTable:
@@ -182,7 +173,11 @@ class TestTable:
 class TestTables:
     def test_statistics_in_peoples_units(self, loads):
         item = loads[0]
-        table, s, names = tables.statistics_table(item), item.statistics, item.channels.names
+        table, s, names = (
+            tables.statistics_table(CaseResult.of(item)),
+            item.statistics,
+            item.channels.names,
+        )
         rows = dict(zip(table.column("Channel"), table.rows, strict=True))
         for name, factor in (
             ("PtfmSurge", 1.0),
@@ -201,18 +196,20 @@ class TestTables:
             assert rows[name][3:7] == pytest.approx(expected, rel=1e-12)  # rounding of one product
 
     def test_dels_with_their_exponents(self, loads):
-        table, found = tables.statistics_table(loads[0]), loads[0].statistics
+        table, found = tables.statistics_table(CaseResult.of(loads[0])), loads[0].statistics
         rows = zip(table.column("Wöhler exponent"), table.column("DEL"), strict=True)
         rows = dict(zip(found.names, rows, strict=True))
         assert rows["PtfmSurge"] == (None, None)
         assert rows["TwrBsMyt"] == pytest.approx(
             (4, 1e-6 * found.equivalent_range[found.index("TwrBsMyt")])
         )
-        tension = tables.main_loads(loads).column("Line tension, largest DEL")[0]
+        tension = tables.main_loads(results_of(loads).case_results).column(
+            "Line tension, largest DEL"
+        )[0]
         assert tension == max(rows[f"T[{k}]"][1] for k in (1, 2, 3))
 
     def test_waves_and_wind_make_the_whole(self, loads):
-        table = tables.statistics_table(loads[0])
+        table = tables.statistics_table(CaseResult.of(loads[0]))
         whole, waves, wind = (np.array(table.column(n)) for n in ("Std", "Std, waves", "Std, wind"))
         # variances of uncorrelated parts add; both come from the same quadrature, so to rounding
         np.testing.assert_allclose(waves**2 + wind**2, whole**2, rtol=1e-9)
@@ -221,7 +218,7 @@ class TestTables:
 
     def test_contributions_add_up(self, oc4):
         for point in oc4.points:
-            total = tables.contributions(oc4, point).rows[-1]
+            total = contributions(point, point.label).rows[-1]
             system, q = (
                 point.system,
                 [point.system.dofs.index(d) for d in ("surge", "heave", "pitch")],
@@ -237,13 +234,13 @@ class TestTables:
             # and MN m
             np.testing.assert_allclose(total[7:10], 0.0, atol=0.1)
 
-    def test_at_rest_has_no_period(self, loads, oc4_loads):
-        rows = {row[0]: row for row in tables.statistics_table(oc4_loads["white_noise"]).rows}
+    def test_at_rest_has_no_period(self, oc4_results):
+        rows = {row[0]: row for row in tables.statistics_table(oc4_results["white_noise"]).rows}
         assert rows["PtfmSway"][7:9] == (None, None)  # head seas on a symmetric floater
         assert rows["PtfmHeave"][7] > 0
 
-    def test_natural_periods(self, oc4):
-        table, modes = tables.natural_periods(oc4), oc4.points[0].modes
+    def test_natural_periods(self, oc4, oc4_results):
+        table, modes = tables.natural_periods(oc4_results.point_results), oc4.points[0].modes
         periods = table.column("Period")[: len(modes.names)]
         np.testing.assert_allclose(np.array(periods) * modes.frequency, 2 * np.pi, rtol=1e-12)
 
@@ -317,7 +314,7 @@ class TestNetcdf:
             ),
         ]
         found = solve_cases(oc4, states).case_results
-        write_netcdf(tmp_path / "a.nc", study_dataset(oc4, found, ()))
+        write_netcdf(tmp_path / "a.nc", results_of(found).dataset())
         data = xr.load_dataset(tmp_path / "a.nc")
         several = len(found[0].response.excitation.heading)
         assert several > 1
@@ -330,14 +327,14 @@ class TestNetcdf:
 
 class TestLabelled:
     def test_dataset_is_what_the_file_holds(self, oc4, loads, folder):
-        results = StudyResults.of(oc4, loads)
+        results = results_of(loads)
         memory, file = results.to_xarray(), fowtio.read(folder / "results.nc")
         xr.testing.assert_equal(memory, file)
         for name, variable in memory.variables.items():
             assert file[name].attrs == variable.attrs, name
 
     def test_statistics_by_channel(self, loads):
-        table = loads[0].to_pandas()
+        table = CaseResult.of(loads[0]).to_pandas()
         item = loads[0]
         k = item.channels.index("PtfmPitch")
         row = table.loc["PtfmPitch"]
@@ -346,7 +343,7 @@ class TestLabelled:
     def test_time_series_have_openfast_units(self, oc4_loads):
         """As in the .outb files that ship with the case."""
         item = oc4_loads["white_noise"]
-        series = item.time_series(duration=200.0, step=0.5)
+        series = CaseResult.of(item).time_series(duration=200.0, step=0.5)
         units = dict(zip(series.names, series.units, strict=True))
         expected = {"PtfmSurge": "m", "PtfmPitch": "deg", "TwrBsMyt": "kN-m", "T[2]": "N"}
         assert {name: units[name] for name in expected} == expected
@@ -355,19 +352,19 @@ class TestLabelled:
 
     def test_figures_of_chosen_channels(self, oc4_loads):
         item = oc4_loads["operating"]
-        upper, _ = item.plot.rao("PtfmPitch", to="wind", over="s", log=False).axes
+        upper, _ = CaseResult.of(item).plot.rao("PtfmPitch", to="wind", over="s", log=False).axes
         assert upper.get_title(loc="left") == "Pitch [deg/(m/s)]"
         np.testing.assert_allclose(
             upper.lines[0].get_ydata(),
             np.degrees(np.abs(item.channels.to_wind[:, item.channels.index("PtfmPitch")])),
         )
-        (panel,) = item.plot.psd("PtfmSurge", over="rad/s").axes
+        (panel,) = CaseResult.of(item).plot.psd("PtfmSurge", over="rad/s").axes
         at, density = panel.lines[0].get_data()
         variance = integration_weights(at) @ np.nan_to_num(density)
         # the same trapezoids as the statistics
         assert variance**0.5 == pytest.approx(item.statistics.std[0], rel=1e-9)
         with pytest.raises(ValueError, match="no channel Trim2; the names are PtfmSurge"):
-            item.plot.rao("Trim2")
+            CaseResult.of(item).plot.rao("Trim2")
 
 
 class TestWorkbook:
@@ -446,9 +443,7 @@ class TestWorkbook:
             dataclasses.replace(i, case=dataclasses.replace(i.case, name=n))
             for i, n in zip(loads, names, strict=True)
         ]
-        write_workbook(
-            tmp_path / "a.xlsx", workbook_sheets(StudyResults.of(oc4, renamed), spectra=True)
-        )
+        write_workbook(tmp_path / "a.xlsx", workbook_sheets(results_of(renamed), spectra=True))
         book = openpyxl.load_workbook(tmp_path / "a.xlsx", read_only=True)
         found = [n for n in book.sheetnames if n.startswith("RAO")]
         assert len(set(found)) == 2
@@ -551,9 +546,7 @@ class TestReport:
         assert free != text
         deck.write_text(free)
         model = assemble_study(fowtio.load(deck))
-        written = write_results(
-            StudyResults.of(model, solve_cases(model)), tmp_path / "out", figures=False
-        )
+        written = write_results(results_of(solve_cases(model)), tmp_path / "out", figures=False)
         page = next(p for p in written if p.suffix == ".html").read_text(encoding="utf-8")
         assert "drifts freely" in page
         assert "Mooring tensions" not in page

@@ -14,8 +14,8 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.table import write_series_csv
-from fowtio.results.dataset import study_dataset
 from fowtio.validation.compare.report import case_table, period_table
+from tests.support.models import results_of
 
 pytestmark = pytest.mark.extended
 
@@ -29,11 +29,13 @@ def folder(oc4, oc4_loads, tmp_path_factory):
     """
     path = tmp_path_factory.mktemp("compare")
     loads = [oc4_loads["white_noise"], oc4_loads["storm"]]
-    data = study_dataset(oc4, loads, ())
+    data = results_of(loads).with_alerts(()).dataset()
     write_netcdf(path / "old.nc", data)
     (path / "new").mkdir()
     write_netcdf(path / "new" / "results.nc", data.assign(1.1 * data[["std", "expected_maximum"]]))
-    write_series_csv(oc4_loads["storm"].time_series(duration=3600.0, seed=3), path / "record.csv")
+    write_series_csv(
+        results_of(loads)["storm"].time_series(duration=3600.0, seed=3), path / "record.csv"
+    )
     rows = [f"{w:.5f}\t1.00000\t4.00000\t9.00000" for w in OMEGA]
     heading = (
         "Frequency [rad/s]\t wave_PSD [m^2*s/rad]\t surge_PSD [m^2*s/rad]\t pitch_PSD [deg^2*s/rad]"
@@ -129,7 +131,7 @@ def test_other_files_are_refused(cli, folder, oc4_folder):
 def test_the_report_has_the_alerts_of_a_model_and_the_options(folder, oc4, oc4_loads, cli):
     loads = [oc4_loads["storm"]]
     alert = Alert(severity=WARNING, code="not_modelled", message="Not modelled: TeetMod.")
-    write_netcdf(folder / "teeter.nc", study_dataset(oc4, loads, [alert]))
+    write_netcdf(folder / "teeter.nc", results_of(loads).with_alerts([alert]).dataset())
     files = folder / "old.nc", folder / "teeter.nc"
     assert cli("compare", *files, "--case", "storm", "-o", folder / "out").code == 0
     page = (folder / "out" / "comparison.html").read_text(encoding="utf-8")
@@ -157,7 +159,7 @@ def test_a_folder_of_records_is_validated(cli, oc4_folder, tmp_path):
 def test_natural_periods_are_those_of_the_compared_case(oc4, oc4_loads, tmp_path):
     result = oc4_loads["operating"]
     path = tmp_path / "a.nc"
-    write_netcdf(path, study_dataset(oc4, [oc4_loads["storm"], result], ()))
+    write_netcdf(path, results_of([oc4_loads["storm"], result]).with_alerts(()).dataset())
     comparison = fowtio.compare({"a": path, "b": path}, case="operating")
     modes = result.point.modes
     expected = 2 * np.pi / modes.frequency[modes.names.index("surge")]
@@ -166,7 +168,7 @@ def test_natural_periods_are_those_of_the_compared_case(oc4, oc4_loads, tmp_path
 
 @pytest.mark.parametrize(("turn", "differs"), [(60.0, True), (360.0, False)])
 def test_different_wave_headings_are_reported(oc4, oc4_loads, folder, tmp_path, turn, differs):
-    data = study_dataset(oc4, [oc4_loads["storm"]], ())
+    data = results_of([oc4_loads["storm"]]).with_alerts(()).dataset()
     write_netcdf(tmp_path / "a.nc", data.assign(sea_heading=data.sea_heading + np.radians(turn)))
     alerts = fowtio.compare([folder / "old.nc", tmp_path / "a.nc"]).alerts
     assert any("wave headings" in alert.message for alert in alerts) == differs

@@ -58,7 +58,7 @@ def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degr
     hub = ((10 + u + 1j * v) * np.exp(1j * heading)).real[samples]
     rotor = rotor_sensitivity(126.0, 1, 1.2, 10.0)
     point = SimpleNamespace(
-        rotor=rotor,
+        wind_sampling=rotor,
         structure=SimpleNamespace(hub_height=90.0, rotor=SimpleNamespace(diameter=126.0)),
         turbine=SimpleNamespace(frame=Frame()),
         operation=SimpleNamespace(wind_heading=heading),

@@ -192,7 +192,7 @@ def test_wind_acts_on_the_section_directly(oc4):
     )
     omega = np.array([1e-4, 2e-4])
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
-    spectra = input_spectra(omega, SeaState(kind="still"), wind, rotor=point.rotor)
+    spectra = input_spectra(omega, SeaState(kind="still"), wind, rotor=point.wind_sampling)
     response = solve(replace(point.system, user_forces=(spring,)), point.mean, spectra, drag="none")
     channels = channel_response(point.outputs, response)
     aside = point.turbine.lateral_force

@@ -137,7 +137,7 @@ def test_added_force_acts_as_the_wind_does(oc4, oc4_omega, drag):
     point = oc4.at(11.0)
     sea = SeaState(kind="jonswap", significant_height=3.0, peak_period=9.0)
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
-    spectra = input_spectra(oc4_omega, sea, wind, rotor=point.rotor)
+    spectra = input_spectra(oc4_omega, sea, wind, rotor=point.wind_sampling)
     spectra = replace(spectra, turbulence_spectra=0 * spectra.turbulence_spectra)
     force = np.array([1.0, 0.0, 0.1, 0.0, 60.0, 0.0]) * 5e4
     system = replace(point.system, wind_force=np.append(force, 0.0))
@@ -388,7 +388,7 @@ def test_many_states_are_those_solved_one_by_one(oc4, oc4_omega, speed, drag):
         for h, t in ((1.0, 7.0), (9.0, 14.0), (4.0, 10.0))
     ]
     seas.append(STILL)
-    singles = [input_spectra(oc4_omega, sea, wind, rotor=point.rotor) for sea in seas]
+    singles = [input_spectra(oc4_omega, sea, wind, rotor=point.wind_sampling) for sea in seas]
     many = solve(point.system, point.mean, many_spectra(singles), drag=drag)
     assert many.converged.all()
     moments = channel_moments(point.outputs, many)

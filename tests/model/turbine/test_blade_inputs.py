@@ -142,7 +142,7 @@ def test_study_takes_gradients_from_the_nodes(oc4_folder):
     model = assemble_study(case)
     point = model.at(11.0)
     roll, pitch, yaw = (point.system.dofs.index(d) for d in ("roll", "pitch", "yaw"))
-    assert len(point.rotor.radius) == 17
+    assert len(point.wind_sampling.radius) == 17
     theory = assemble_study(replace(case, options=replace(case.options, wind_inputs="rotor"))).at(
         11.0
     )

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 import fowtio
+from fowtio import CaseResult
 from fowtio.analysis.analyse import solve_cases
 from fowtio.results.tables import statistics_table
 from fowtio.study.building.operating_points import assemble_study
@@ -30,7 +31,11 @@ def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     for item in solve_cases(model).case_results:
         k = item.channels.index("RootMyb1")
         mean, std, equivalent, thrust = _OPENFAST[item.case.name]
-        stronger = item.rotor.signals.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
+        stronger = (
+            item.rotor_simulation.signals.std[..., ROTOR_SIGNALS.index("rotor_thrust")]
+            / 1e3
+            / thrust
+        )
         assert item.statistics.mean[k] / 1e6 == pytest.approx(mean, rel=0.05)
         assert item.statistics.std[k] / 1e6 / stronger == pytest.approx(std, rel=0.10)
         assert item.statistics.equivalent_range[k] / 1e6 / stronger == pytest.approx(
@@ -45,7 +50,7 @@ def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
     still = replace(windy, sea=SeaState(kind="still"))
     options = replace(case.options, drag_model="relative")
     model = assemble_study(replace(case, cases=(still,), options=options))
-    table = statistics_table(solve_cases(model)[0])
+    table = statistics_table(CaseResult.of(solve_cases(model)[0]))
     k = table.column("Channel").index("RootMyb1")
     whole, waves, turning = (
         table.column(name)[k] for name in ("Std", "Std, waves", "Std, wind and rotation")

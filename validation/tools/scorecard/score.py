@@ -12,7 +12,7 @@ import xarray as xr
 
 from fowtio.alerts import INFO
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
 from fowtio.results.analysis import run_study
@@ -40,7 +40,7 @@ class CaseScore:
 
     Attributes
     ----------
-    loads : LoadCaseResult or None
+    loads : CaseSolution or None
         None when `run` gives no result; all channels are then missing.
     alerts, codes : tuple of str
         Warnings and errors of `run`, and their codes.
@@ -51,7 +51,7 @@ class CaseScore:
     name: str
     state: LoadCase
     reference: xr.Dataset
-    loads: LoadCaseResult | None
+    loads: CaseSolution | None
     alerts: tuple[str, ...]
     codes: tuple[str, ...]
     channels: pd.DataFrame
@@ -204,7 +204,7 @@ def changes(baseline: pd.DataFrame, scores: pd.DataFrame) -> list[str]:
     ]
 
 
-def predicted(loads: LoadCaseResult | None) -> pd.DataFrame:
+def predicted(loads: CaseSolution | None) -> pd.DataFrame:
     """Return the `STATISTICS` of a result by channel."""
     if loads is None:
         return pd.DataFrame(columns=list(STATISTICS), dtype=float)

@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio.export.fmu.blade_pitch import PITCH_OFFSETS
 from fowtio.export.fmu.linear_model import Linearised
@@ -159,7 +158,7 @@ def _oscillation_errors(bench: Bench, columns: list[str]) -> list[InputResponse]
     ]
 
 
-def _error_scales(responses: NDArray, units: list[str]) -> NDArray:
+def _error_scales(responses: np.ndarray, units: list[str]) -> np.ndarray:
     """Return the sizes (inputs, channels) to which the errors of responses are relative.
 
     Each is the norm of the `responses` (inputs, frequencies, channels) over the frequencies, but at
@@ -210,7 +209,7 @@ def _simulated_responses(
     amplitudes: Mapping[str, float],
     outputs: list[str],
     start: Mapping[str, float],
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return frequencies [rad/s], and the simulated amplitudes (inputs, frequencies, outputs).
 
     Each input in turn oscillates about its steady value with its entry of `amplitudes`. The
@@ -232,7 +231,7 @@ def _simulated_responses(
     first = steps + 1 - _RECORD
     undisturbed = runner.run(steps, step, steady, outputs, start, first=first)
 
-    def response(name: str) -> NDArray:
+    def response(name: str) -> np.ndarray:
         # A Wind.PointSpeed of 0 means that it is unused, so it oscillates about the mean wind.
         mean = linearised.case.wind_speed if name == "Wind.PointSpeed" else steady[name]
         inputs = steady | {name: mean + amplitudes[name] * signal}
@@ -242,14 +241,14 @@ def _simulated_responses(
     return omega, np.array(in_threads(response, amplitudes))
 
 
-def _test_frequencies(natural: NDArray, duration: float) -> NDArray:
+def _test_frequencies(natural: np.ndarray, duration: float) -> np.ndarray:
     """Return the harmonics [rad/s] of a duration [s] furthest from the `natural` frequencies."""
     candidates = 2 * np.pi * _HARMONICS / duration
     clearance = np.abs(candidates[:, None] - natural).min(axis=1, initial=np.inf)
     return np.sort(candidates[np.argsort(-clearance)[:_FREQUENCIES]])
 
 
-def _test_signal(omega: NDArray, step: float, steps: int) -> tuple[NDArray, NDArray]:
+def _test_signal(omega: np.ndarray, step: float, steps: int) -> tuple[np.ndarray, np.ndarray]:
     """Return a sum of unit cosines at `omega` [rad/s] that is ramped up, and a Fourier matrix.
 
     The signal lasts for `steps` time steps of `step` [s]. The matrix (frequencies, _RECORD) turns
@@ -289,8 +288,8 @@ def floater_equations(linearised: Linearised, k: int) -> LinearEquations:
 
 
 def _input_loads(
-    linearised: Linearised, equations: LinearEquations, omega: NDArray
-) -> dict[str, NDArray]:
+    linearised: Linearised, equations: LinearEquations, omega: np.ndarray
+) -> dict[str, np.ndarray]:
     """Return the complex loads (frequencies, loads) that a unit amplitude of each FMU input exerts.
 
     The keys are the names of the inputs in the state space; the last axis is `equations.loads`.

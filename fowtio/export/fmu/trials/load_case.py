@@ -16,9 +16,9 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import with_count
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import solve_model
 from fowtio.analysis.load_case import LoadCase
-from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.results import CaseSolution
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
 from fowtio.export.fmu.linear_model import Linearised
@@ -272,9 +272,9 @@ class LoadCaseRecords:
         self.bench = bench
         self.has_moorings = LINEAR_MOORING in bench.runner.variables
         result = bench.linearised.result
-        has_tangent_rotor = result.point.controlled is not None and result.rotor is None
+        has_tangent_rotor = result.point.controlled is not None and result.rotor_simulation is None
         if case != result.case or has_tangent_rotor:
-            (result,) = analyse(result.model, [case], result.settings)
+            (result,) = solve_model(result.model, [case], result.settings)
         self._result = result
         transient = transient_duration(bench.linearised, bench.description)
         self._transient = min(transient, _LONGEST_TRANSIENT)
@@ -304,10 +304,10 @@ class LoadCaseRecords:
         if estimate is None:
             return ()
         result = self._result
-        if hours > 1 and result.rotor and not result.settings.standard_errors:
+        if hours > 1 and result.rotor_simulation and not result.settings.standard_errors:
             # The analysis simulates a controlled rotor, so it has a sampling error too.
             settings = replace(result.settings, standard_errors=True)
-            (self._result,) = analyse(result.model, [result.case], settings)
+            (self._result,) = solve_model(result.model, [result.case], settings)
         known = self._statistics
         _, std_error, del_error, _, _ = known.standard_error.T
         values = np.array([known.std, known.equivalent_range])
@@ -401,13 +401,13 @@ class LoadCaseRecords:
         return revolution * ((seed - 1) % SEEDS) / SEEDS
 
 
-def _spectral_integrals(result: LoadCaseResult, names: Sequence[str]) -> np.ndarray:
+def _spectral_integrals(result: CaseSolution, names: Sequence[str]) -> np.ndarray:
     """Return the integrals (2, channels) of the spectra of some channels, and of their squares."""
     spectra = result.spectra[:, [result.channels.index(name) for name in names]].T
     return np.trapezoid([spectra, spectra**2], result.omega)
 
 
-def _scatter_of_an_hour(result: LoadCaseResult, names: Sequence[str]) -> np.ndarray:
+def _scatter_of_an_hour(result: CaseSolution, names: Sequence[str]) -> np.ndarray:
     """Return the relative standard errors (channels,) of σ in one period of the FMU's records.
 
     The variance of a Gaussian record of the duration T scatters by √(2π ∫ S² dω / T) (Bendat and

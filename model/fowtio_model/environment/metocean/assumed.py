@@ -6,7 +6,6 @@ Theory: docs/theory/methods.md#long-term-statistics
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
@@ -61,7 +60,7 @@ def site_distribution(
     return JointDistribution(variables=(wind, *variables), unknown_dependence=True)
 
 
-def paired_wind(height: NDArray, duration: NDArray, scale: float, shape: float) -> NDArray:
+def paired_wind(height: np.ndarray, duration: np.ndarray, scale: float, shape: float) -> np.ndarray:
     """Assign a wind speed (states,) [m/s] to each sea state of a record that has no wind.
 
     It is the speed that a Weibull distribution exceeds as often as the record exceeds that Hs.

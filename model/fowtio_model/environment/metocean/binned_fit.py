@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.environment.metocean.joint_distribution import (
     HEIGHT,
@@ -69,13 +69,13 @@ class Classes:
         Smallest and largest value of the other variable, over all states.
     """
 
-    centre: NDArray
-    count: NDArray
-    parameters: Mapping[str, NDArray]
-    span: NDArray
+    centre: np.ndarray
+    count: np.ndarray
+    parameters: Mapping[str, np.ndarray]
+    span: np.ndarray
 
 
-def checked_values(name: str, x: ArrayLike) -> NDArray:
+def checked_values(name: str, x: ArrayLike) -> np.ndarray:
     """Return values (states,) that can be fitted, zeros replaced by a small positive number.
 
     Raises
@@ -97,7 +97,7 @@ def checked_values(name: str, x: ArrayLike) -> NDArray:
     return np.maximum(x, 1e-9 * x.max())
 
 
-def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float]:
+def constant_fit(form: VariableForm, x: np.ndarray, method: str) -> dict[str, float]:
     """Fit a Weibull or lognormal distribution with constant parameters; return them by name.
 
     Parameters
@@ -125,7 +125,7 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
     return fitted | fixed
 
 
-def _weibull_start(form: VariableForm, x: NDArray) -> dict[str, float]:
+def _weibull_start(form: VariableForm, x: np.ndarray) -> dict[str, float]:
     """Fit a Weibull distribution to the values x (states,) by maximum likelihood.
 
     The result has those of scale, shape, location and exponent that `form` names. The exponent is
@@ -140,7 +140,7 @@ def _weibull_start(form: VariableForm, x: NDArray) -> dict[str, float]:
     return {p: all_parameters[p] for p in form.forms}
 
 
-def _weibull_likelihood(x: NDArray) -> tuple[float, float]:
+def _weibull_likelihood(x: np.ndarray) -> tuple[float, float]:
     """Return scale and shape of a two-parameter Weibull distribution by maximum likelihood.
 
     Newton's method solves Σ xᵏ ln x / Σ xᵏ - 1/k - mean(ln x) = 0 for the shape k. The scale is
@@ -166,7 +166,7 @@ def _weibull_likelihood(x: NDArray) -> tuple[float, float]:
     return float(largest * np.mean(y**k) ** (1 / k)), k
 
 
-def _likely_location(x: NDArray) -> float:
+def _likely_location(x: np.ndarray) -> float:
     """Return the location of a three-parameter Weibull distribution by profile likelihood.
 
     The search runs over the logarithm of the gap between the location and the smallest value.
@@ -185,7 +185,7 @@ def _likely_location(x: NDArray) -> float:
     return minimum - float(np.exp(_minimise(negative_log_likelihood, bounds, tolerance=1e-4)))
 
 
-def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
+def _weibull_least_squares(form: VariableForm, x: np.ndarray) -> dict[str, float]:
     """Fit a Weibull distribution to the quantiles of x (states,) by least squares with weights x².
 
     On Weibull paper, y = ln(x - location) is the straight line ln(scale) + z / shape over
@@ -242,7 +242,7 @@ def _minimise(
     )
 
 
-def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> Classes:
+def fit_classes(form: VariableForm, x: np.ndarray, given: np.ndarray, method: str) -> Classes:
     """Fit a distribution separately in classes (bins) of another variable.
 
     Source: Source thesis, section 7.3.
@@ -355,7 +355,7 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     return coefficients
 
 
-def _search_c3(misfit: Callable[[float], float], kind: str, x: NDArray) -> list[float]:
+def _search_c3(misfit: Callable[[float], float], kind: str, x: np.ndarray) -> list[float]:
     """Minimise the misfit of a dependence function c1 + c2 g(x; c3) over c3.
 
     `kind` names the function g. A grid of c3 is scanned, and its best point is refined between its

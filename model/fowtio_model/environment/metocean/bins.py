@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.special import ndtr, ndtri
 
 from fowtio_model.environment.metocean.joint_distribution import (
@@ -31,11 +31,11 @@ def binned_states(
     model: JointDistribution,
     to_hub: float,
     *,
-    wind_edges: Sequence[float] | NDArray = range(0, 31, 2),
-    height_edges: Sequence[float] | NDArray = range(15),
-    period_edges: Sequence[float] | NDArray = range(2, 22, 2),
+    wind_edges: Sequence[float] | np.ndarray = range(0, 31, 2),
+    height_edges: Sequence[float] | np.ndarray = range(15),
+    period_edges: Sequence[float] | np.ndarray = range(2, 22, 2),
     min_probability: float = 0.0,
-) -> tuple[NDArray, NDArray, NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
     """Return wind speed, Hs, Tp and probability of the bins of a joint distribution.
 
     The probability of a bin is the integral of p(wind) p(Hs | wind) p(Tp | Hs) by Gauss quadrature.
@@ -78,7 +78,7 @@ def binned_states(
     tp, p_tp = _bin_quadrature(period, hs, _normal_edges(period, hs, period_edges), _PERIOD_NODES)
     weight = p_speed[:, None, None] * p_hs[:, :, None] * p_tp
 
-    def bin_sums(values: NDArray) -> NDArray:
+    def bin_sums(values: np.ndarray) -> np.ndarray:
         """Sum over the nodes of each bin; the result is (wind bins, Hs bins × Tp bins)."""
         wind_bins = len(wind_edges) - 1
         shape = (wind_bins, _WIND_NODES, len(height_edges) - 1, _HEIGHT_NODES, -1, _PERIOD_NODES)
@@ -98,7 +98,7 @@ def binned_states(
     return mean_speed[wind_bin], mean_hs, mean_tp, probability / probability.sum()
 
 
-def _normal_edges(variable: Variable, given: NDArray | None, edges: ArrayLike) -> NDArray:
+def _normal_edges(variable: Variable, given: np.ndarray | None, edges: ArrayLike) -> np.ndarray:
     """Return edges as standard normal variables (..., bins + 1); the outermost are infinite."""
     inner = np.asarray(edges, dtype=float)[1:-1]
     z = variable_to_normal(variable, inner, None if given is None else given[..., None])
@@ -108,8 +108,8 @@ def _normal_edges(variable: Variable, given: NDArray | None, edges: ArrayLike) -
 
 
 def _bin_quadrature(
-    variable: Variable, given: NDArray | None, edges: NDArray, nodes: int
-) -> tuple[NDArray, NDArray]:
+    variable: Variable, given: np.ndarray | None, edges: np.ndarray, nodes: int
+) -> tuple[np.ndarray, np.ndarray]:
     """Return values (..., bins × nodes) of a variable within its bins, and their probabilities.
 
     They are Gauss points in the distribution function, so their probabilities add up exactly to
@@ -139,7 +139,7 @@ def _bin_quadrature(
 
 def expected_sea(
     model: JointDistribution, to_hub: float, speeds: ArrayLike
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the expected Hs [m] at each hub wind speed [m/s], and the median Tp [s] at that Hs.
 
     `model` is the distribution of wind speed, Hs and Tp. `to_hub` converts its wind to hub height.

@@ -16,7 +16,7 @@ from collections.abc import Callable
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.special import log_ndtr, ndtri
 
 from fowtio_model.conventions import HOURS_PER_YEAR, unit_vector
@@ -63,7 +63,7 @@ def exceedance_probability(beta: float) -> float:
     return float(np.exp(log_ndtr(-beta)))
 
 
-def iform_contour(distribution: JointDistribution, beta: float, count: int = 181) -> NDArray:
+def iform_contour(distribution: JointDistribution, beta: float, count: int = 181) -> np.ndarray:
     """Return the IFORM contour of two variables as a closed line.
 
     Source: Winterstein et al. (1993).
@@ -87,7 +87,7 @@ def iform_contour(distribution: JointDistribution, beta: float, count: int = 181
 
 def iform_surface(
     distribution: JointDistribution, beta: float, levels: int = 61, around: int = 73
-) -> NDArray:
+) -> np.ndarray:
     """Return the IFORM surface of three variables as isolines of the first variable.
 
     Source: Winterstein et al. (1993).
@@ -119,7 +119,7 @@ def iform_surface(
 
 def isoline(
     distribution: JointDistribution, beta: float, value: float, angle: ArrayLike = _FULL_TURN
-) -> NDArray:
+) -> np.ndarray:
     """Return the states of the IFORM surface at one value of the first variable.
 
     Source: Winterstein et al. (1993).
@@ -152,7 +152,7 @@ def isoline(
 
 def crest(
     distribution: JointDistribution, beta: float, value: float, kind: str = "max_hs"
-) -> NDArray:
+) -> np.ndarray:
     """Return the state of the IFORM surface with an extreme Hs or Tp at one wind speed.
 
     The largest Hs occurs at the median of Tp, since Hs does not depend on Tp.
@@ -185,7 +185,7 @@ def crest(
     if kind not in sign:
         raise ValueError(f"unknown kind of design point {kind!r}; use max_hs, max_tp or min_tp")
 
-    def signed_period(u: NDArray) -> NDArray:
+    def signed_period(u: np.ndarray) -> np.ndarray:
         """Return Tp at points u (..., 2) of the circle, negated if its minimum is sought."""
         return sign[kind] * to_physical(distribution, np.insert(u, 0, u_wind, axis=-1))[..., 2]
 
@@ -193,7 +193,7 @@ def crest(
     return to_physical(distribution, np.append(u_wind, radius * unit_vector(angle)))
 
 
-def highest_sea(distribution: JointDistribution, beta: float) -> NDArray:
+def highest_sea(distribution: JointDistribution, beta: float) -> np.ndarray:
     """Return (wind speed, Hs, Tp) with the largest Hs on the IFORM surface of radius beta."""
     if distribution.unknown_dependence:
         # Wind speed and Hs are both extreme, and Tp has its median.
@@ -202,7 +202,7 @@ def highest_sea(distribution: JointDistribution, beta: float) -> NDArray:
     hs_column, tp_column = 1, 2
 
     # Hs does not depend on Tp, so its maximum is on the circle where Tp has its median.
-    def state(u: NDArray) -> NDArray:
+    def state(u: np.ndarray) -> np.ndarray:
         return to_physical(distribution, np.insert(u, tp_column, 0.0, axis=-1))
 
     angle = _maximise_on_circle(lambda u: state(u)[..., hs_column], beta)
@@ -219,7 +219,7 @@ def level_range(distribution: JointDistribution, beta: float) -> tuple[float, fl
 
 def highest_density_contour(
     distribution: JointDistribution, probability: float, count: int = 181
-) -> NDArray:
+) -> np.ndarray:
     """Return the highest-density contour of two variables as a closed line.
 
     The contour is the line of constant density that leaves the given probability outside. It is
@@ -250,7 +250,7 @@ def highest_density_contour(
     mode = np.argmax(density(distribution, to_physical(distribution, grid)))
     centre = grid.reshape(-1, 2)[mode]
 
-    def inside(radius: NDArray) -> NDArray:
+    def inside(radius: np.ndarray) -> np.ndarray:
         states = to_physical(distribution, centre + radius[:, None] * direction)
         with np.errstate(divide="ignore"):
             return np.log(density(distribution, states)) > level
@@ -266,7 +266,7 @@ def highest_density_contour(
 
 def sampled_contour(
     distribution: JointDistribution, probability: float, rng: np.random.Generator, count: int = 91
-) -> NDArray:
+) -> np.ndarray:
     """Return the contour of two variables by direct sampling: the polygon of its tangents.
 
     The sample has fifty states beyond each tangent, and at most twenty million in all. States
@@ -363,7 +363,7 @@ def _isoline_radius(
     return u1, float(np.sqrt(beta**2 - u1**2))
 
 
-def _maximise_on_circle(function: Callable[[NDArray], NDArray], radius: float) -> float:
+def _maximise_on_circle(function: Callable[[np.ndarray], np.ndarray], radius: float) -> float:
     """Return the angle [rad] on a circle at which a smooth function of (points, 2) is largest."""
     # A grid search that zooms in on its best point.
     centre = 0.0
@@ -400,7 +400,7 @@ def _highest_density_level(
     return float(np.exp(log_level))
 
 
-def _tangent_polygon(states: NDArray, beyond: int, count: int) -> NDArray:
+def _tangent_polygon(states: np.ndarray, beyond: int, count: int) -> np.ndarray:
     """Return the closed polygon (corners, 2) that has `beyond` states outside each of its sides.
 
     The sides are sought among the `states` (states, 2) for `count` - 1 equally spaced normals.

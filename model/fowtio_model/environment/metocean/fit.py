@@ -16,7 +16,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.special import kolmogorov, ndtr, ndtri
 
 from fowtio_model.conventions import freeze
@@ -66,8 +66,8 @@ class Goodness:
     aic: float
     ks_distance: float
     ks_probability: float
-    model_quantiles: NDArray
-    data_quantiles: NDArray
+    model_quantiles: np.ndarray
+    data_quantiles: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, model_quantiles=("p",), data_quantiles=("p",))
@@ -144,7 +144,7 @@ def site_forms(wind: str = "exponentiated") -> tuple[VariableForm, ...]:
 
 
 def fit_joint(
-    states: Mapping[str, NDArray], wind: str = "exponentiated", method: str = "likelihood"
+    states: Mapping[str, np.ndarray], wind: str = "exponentiated", method: str = "likelihood"
 ) -> Fit:
     """Fit the joint distribution of Hs and, if the record has them, wind speed and wave period.
 
@@ -195,7 +195,7 @@ def fit_joint(
 
 
 def _fit_period(
-    form: VariableForm, period: NDArray, height: NDArray, method: str
+    form: VariableForm, period: np.ndarray, height: np.ndarray, method: str
 ) -> FittedVariable:
     """Fit a wave period T given Hs, with the mean c1 + c2 Hs^c3 of ln T limited to c3 ≤ 0.5.
 
@@ -261,7 +261,7 @@ def fit_variable(
 
 
 def _goodness(
-    variable: Variable, x: NDArray, given: NDArray | None, free: int, points: int = 400
+    variable: Variable, x: np.ndarray, given: np.ndarray | None, free: int, points: int = 400
 ) -> Goodness:
     """Return the AIC, the Kolmogorov-Smirnov test and the QQ plot of a fitted variable.
 
@@ -298,7 +298,7 @@ def _goodness(
 
 
 def bootstrap(
-    fit: Fit, states: Mapping[str, NDArray], count: int = 200, block: int = 1, seed: int = 0
+    fit: Fit, states: Mapping[str, np.ndarray], count: int = 200, block: int = 1, seed: int = 0
 ) -> tuple[JointDistribution, ...]:
     """Return `count` joint distributions whose scatter shows the sampling uncertainty of a fit.
 
@@ -346,7 +346,7 @@ def bootstrap(
 
 
 def _likelihood_at(
-    variable: Variable, form: VariableForm, states: Mapping[str, NDArray]
+    variable: Variable, form: VariableForm, states: Mapping[str, np.ndarray]
 ) -> Likelihood:
     """Return the likelihood function of sea states, starting at a fitted variable's coefficients.
 

@@ -20,7 +20,7 @@ from typing import Any
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.special import log_ndtr, ndtri_exp
 
 FORMS = {"constant": 1, "power": 3, "exponential": 3, "hyperbolic": 3}
@@ -80,7 +80,7 @@ class Dependence:
             )
         object.__setattr__(self, "coefficients", values)
 
-    def __call__(self, x: ArrayLike | None = None) -> NDArray:
+    def __call__(self, x: ArrayLike | None = None) -> np.ndarray:
         """Return the parameter at x (...)."""
         return form_value(self.form, self.coefficients, x)
 
@@ -90,7 +90,9 @@ def constant(value: float) -> Dependence:
     return Dependence(form="constant", coefficients=(value,))
 
 
-def form_value(form: str, c: Sequence[float] | NDArray, x: ArrayLike | None = None) -> NDArray:
+def form_value(
+    form: str, c: Sequence[float] | np.ndarray, x: ArrayLike | None = None
+) -> np.ndarray:
     """Evaluate the function by which a parameter of a distribution depends on another variable.
 
     Parameters
@@ -117,7 +119,9 @@ def form_value(form: str, c: Sequence[float] | NDArray, x: ArrayLike | None = No
     return c1 + c2 / (1 + c3 * x)
 
 
-def form_gradient(form: str, c: Sequence[float] | NDArray, x: ArrayLike | None = None) -> NDArray:
+def form_gradient(
+    form: str, c: Sequence[float] | np.ndarray, x: ArrayLike | None = None
+) -> np.ndarray:
     """Differentiate a dependence function c1 + c2 g(x; c3) with respect to its coefficients.
 
     Parameters
@@ -265,12 +269,12 @@ class JointDistribution:
         return self.names.index(name)
 
 
-def parameters_at(variable: Variable, given: ArrayLike | None = None) -> dict[str, NDArray]:
+def parameters_at(variable: Variable, given: ArrayLike | None = None) -> dict[str, np.ndarray]:
     """Return the parameters of a variable by name, at values (...) of what it depends on."""
     return {name: d(given if d.given else None) for name, d in variable.parameters.items()}
 
 
-def to_standard(distribution: JointDistribution, x: ArrayLike) -> NDArray:
+def to_standard(distribution: JointDistribution, x: ArrayLike) -> np.ndarray:
     """Transform states to independent standard normal variables.
 
     Source: Rosenblatt (1952).
@@ -294,7 +298,7 @@ def to_standard(distribution: JointDistribution, x: ArrayLike) -> NDArray:
     return out
 
 
-def to_physical(distribution: JointDistribution, u: ArrayLike) -> NDArray:
+def to_physical(distribution: JointDistribution, u: ArrayLike) -> np.ndarray:
     """Transform independent standard normal variables (..., variables) to states."""
     u = np.asarray(u, dtype=float)
     out = np.empty_like(u)
@@ -303,7 +307,7 @@ def to_physical(distribution: JointDistribution, u: ArrayLike) -> NDArray:
     return out
 
 
-def density(distribution: JointDistribution, x: ArrayLike) -> NDArray:
+def density(distribution: JointDistribution, x: ArrayLike) -> np.ndarray:
     """Return the joint density (...) at states (..., variables), per product of the units."""
     x = np.asarray(x, dtype=float)
     log = np.zeros(x.shape[:-1])
@@ -312,17 +316,19 @@ def density(distribution: JointDistribution, x: ArrayLike) -> NDArray:
     return np.exp(log)
 
 
-def sample(distribution: JointDistribution, count: int, rng: np.random.Generator) -> NDArray:
+def sample(distribution: JointDistribution, count: int, rng: np.random.Generator) -> np.ndarray:
     """Return independent random states (count, variables)."""
     return to_physical(distribution, rng.standard_normal((count, len(distribution.variables))))
 
 
-def _given(distribution: JointDistribution, variable: Variable, x: NDArray) -> NDArray | None:
+def _given(distribution: JointDistribution, variable: Variable, x: np.ndarray) -> np.ndarray | None:
     """Return the column of states x (..., variables) that a variable depends on, if any."""
     return x[..., distribution.index(variable.given[0])] if variable.given else None
 
 
-def variable_to_normal(variable: Variable, x: ArrayLike, given: ArrayLike | None = None) -> NDArray:
+def variable_to_normal(
+    variable: Variable, x: ArrayLike, given: ArrayLike | None = None
+) -> np.ndarray:
     """Transform values x of a variable to standard normal ones, u = Φ⁻¹(F(x | given)).
 
     Source: Rosenblatt (1952).
@@ -361,7 +367,7 @@ def variable_to_normal(variable: Variable, x: ArrayLike, given: ArrayLike | None
 
 def variable_from_normal(
     variable: Variable, u: ArrayLike, given: ArrayLike | None = None
-) -> NDArray:
+) -> np.ndarray:
     """Transform standard normal values u to those of a variable, x = F⁻¹(Φ(u) | given).
 
     Source: Rosenblatt (1952).
@@ -391,7 +397,7 @@ def variable_from_normal(
     return location + parameters["scale"] * np.maximum(z, 0.0) ** (1 / parameters["shape"])
 
 
-def log_density(variable: Variable, x: ArrayLike, given: ArrayLike | None = None) -> NDArray:
+def log_density(variable: Variable, x: ArrayLike, given: ArrayLike | None = None) -> np.ndarray:
     """Return the logarithm of the density of a variable.
 
     Parameters
@@ -412,7 +418,7 @@ def log_density(variable: Variable, x: ArrayLike, given: ArrayLike | None = None
     )
 
 
-def family_log_density(family: str, x: NDArray, p: Mapping[str, Any]) -> NDArray:
+def family_log_density(family: str, x: np.ndarray, p: Mapping[str, Any]) -> np.ndarray:
     """Return the logarithm of a lognormal or Weibull probability density.
 
     Parameters
@@ -447,7 +453,7 @@ def family_log_density(family: str, x: NDArray, p: Mapping[str, Any]) -> NDArray
         return np.where(y > 0, log_pdf, -np.inf)
 
 
-def family_score(family: str, x: NDArray, p: Mapping[str, Any]) -> dict[str, NDArray]:
+def family_score(family: str, x: np.ndarray, p: Mapping[str, Any]) -> dict[str, np.ndarray]:
     """Return the score: the derivatives of a log-density with respect to its parameters.
 
     Parameters
@@ -492,11 +498,11 @@ def family_score(family: str, x: NDArray, p: Mapping[str, Any]) -> dict[str, NDA
     return score
 
 
-def _std(p: Mapping[str, NDArray]) -> NDArray:
+def _std(p: Mapping[str, np.ndarray]) -> np.ndarray:
     return p["std_log"] if "std_log" in p else np.sqrt(p["variance_log"])
 
 
-def _log_complement(t: ArrayLike) -> NDArray:
+def _log_complement(t: ArrayLike) -> np.ndarray:
     """Return ln(1 - e^t) of negative t (...) without loss of digits at either end."""
     t = np.asarray(t, dtype=float)
     # 1 - e^t cancels for t above about -ln 2, and its logarithm is near zero below. Each branch
@@ -560,7 +566,7 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
 
 def _given_states(
     distribution: JointDistribution, name: str
-) -> tuple[Variable, NDArray | None, NDArray]:
+) -> tuple[Variable, np.ndarray | None, np.ndarray]:
     """Return a variable with a quadrature rule over the variable that it is conditional on.
 
     The results are the variable `name`, and the values (nodes,) and probabilities (nodes,) of the

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.special import exprel
 
 from fowtio_model.environment.metocean.binned_fit import ANY_SIGN, VariableForm
@@ -49,7 +49,7 @@ class Likelihood:
         self,
         form: VariableForm,
         x: ArrayLike,
-        given: NDArray | None,
+        given: np.ndarray | None,
         start: Mapping[str, Sequence[float]],
     ) -> None:
         """Store the data, and convert the starting coefficients to the optimiser's `coordinates`.
@@ -88,8 +88,8 @@ class Likelihood:
         self.coordinates = self._change_coordinates(coefficients, _to_middle)
 
     def _change_coordinates(
-        self, values: ArrayLike, change: Callable[[str, NDArray, float], NDArray]
-    ) -> NDArray:
+        self, values: ArrayLike, change: Callable[[str, np.ndarray, float], np.ndarray]
+    ) -> np.ndarray:
         """Convert coefficients to coordinates with `_to_middle`, or back with `_from_middle`.
 
         For the `centred` parameters c1 + c2 g(x; c3), the optimiser's coordinates are value, slope
@@ -101,7 +101,7 @@ class Likelihood:
             converted[part] = change(self.form.forms[name], converted[part], self.middle)
         return converted
 
-    def parameters(self, coordinates: NDArray) -> dict[str, NDArray]:
+    def parameters(self, coordinates: np.ndarray) -> dict[str, np.ndarray]:
         """Return the distribution's parameters by name, at every observed sea state.
 
         `coordinates` are the optimiser's unknowns: the coefficients of each dependence function or,
@@ -116,7 +116,7 @@ class Likelihood:
                 parameters[name] = form_value(kind, coordinates[part], self.given)
         return parameters
 
-    def value(self, coordinates: NDArray) -> float:
+    def value(self, coordinates: np.ndarray) -> float:
         """Return the log-likelihood, minus infinity where a parameter is out of range."""
         parameters = self.parameters(coordinates)
         if _out_of_range(parameters):
@@ -124,7 +124,7 @@ class Likelihood:
         total = float(family_log_density(self.form.family, self.x, parameters).sum())
         return total if np.isfinite(total) else -np.inf
 
-    def scores(self, coordinates: NDArray) -> NDArray:
+    def scores(self, coordinates: np.ndarray) -> np.ndarray:
         """Return the gradient (states, optimised coordinates) of each state's log-likelihood.
 
         The states are the observed sea states, and the coordinates the optimiser's unknowns. The
@@ -175,7 +175,7 @@ class Likelihood:
             value = trial_value
             damping = max(damping / 6, 1e-10)
 
-    def variable(self, coordinates: NDArray | None = None) -> Variable:
+    def variable(self, coordinates: np.ndarray | None = None) -> Variable:
         """Return the distribution for some values of the optimiser's unknowns, `coordinates`.
 
         The default is the present ones, which have the largest likelihood after `maximise`.
@@ -193,7 +193,7 @@ class Likelihood:
                 parameters[name] = Dependence(form=kind, coefficients=values, given=self.form.given)
         return Variable(name=self.form.name, family=self.form.family, parameters=parameters)
 
-    def replicates(self, drawn: NDArray, block: int) -> list[Variable]:
+    def replicates(self, drawn: np.ndarray, block: int) -> list[Variable]:
         """Return the distribution refitted by one Newton step to each resampled record.
 
         Parameters
@@ -221,13 +221,13 @@ class Likelihood:
             variables.append(self.variable(trial))
         return variables
 
-    def _curvature(self) -> NDArray:
+    def _curvature(self) -> np.ndarray:
         """Return minus the Hessian of the log-likelihood, by central differences.
 
         `scores` are the gradients for each observed sea state, in the `optimised` unknowns.
         """
 
-        def gradient(index: int, shift: float) -> NDArray:
+        def gradient(index: int, shift: float) -> np.ndarray:
             shifted = self.coordinates.copy()
             shifted[index] += shift
             return self.scores(shifted).sum(axis=0)
@@ -240,14 +240,14 @@ class Likelihood:
         return -(hessian + hessian.T) / 2
 
 
-def _to_middle(kind: str, coefficients: NDArray, x0: float) -> NDArray:
+def _to_middle(kind: str, coefficients: np.ndarray, x0: float) -> np.ndarray:
     """Return (value, slope, c3) of c1 + c2 g(x; c3) at x0; the slope is per `_distance`."""
     c1, c2, c3 = coefficients
     g = form_value(kind, (0.0, 1.0, c3), x0)
     return np.array([c1 + c2 * g, c2 * c3 * g, c3])
 
 
-def _from_middle(kind: str, coordinates: NDArray, x0: float) -> NDArray:
+def _from_middle(kind: str, coordinates: np.ndarray, x0: float) -> np.ndarray:
     """Return the coefficients of c1 + c2 g(x; c3) from its coordinates (value, slope, c3) at x0.
 
     g is x^c3 or exp(c3 x). The slope with respect to ln x or x is then c2 c3 g.
@@ -258,14 +258,18 @@ def _from_middle(kind: str, coordinates: NDArray, x0: float) -> NDArray:
     return np.array([value - slope / c3, slope / (c3 * g), c3])
 
 
-def _middle_value(kind: str, coordinates: NDArray, x: NDArray | None, x0: float) -> NDArray:
+def _middle_value(
+    kind: str, coordinates: np.ndarray, x: np.ndarray | None, x0: float
+) -> np.ndarray:
     """Return value + slope (exp(c3 s) - 1) / c3, where s is the `_distance` of x from x0."""
     value, slope, c3 = coordinates
     s = _distance(kind, x, x0)
     return value + slope * s * exprel(c3 * s)
 
 
-def _middle_gradient(kind: str, coordinates: NDArray, x: NDArray | None, x0: float) -> NDArray:
+def _middle_gradient(
+    kind: str, coordinates: np.ndarray, x: np.ndarray | None, x0: float
+) -> np.ndarray:
     """Return the gradient (states, 3) of value + slope s exprel(c3 s) in (value, slope, c3).
 
     s is the `_distance` of x from x0, and exprel(y) = (exp(y) - 1) / y.
@@ -279,12 +283,12 @@ def _middle_gradient(kind: str, coordinates: NDArray, x: NDArray | None, x0: flo
     return np.stack([np.ones_like(s), s * ratio, slope * s**2 * d_ratio], axis=-1)
 
 
-def _distance(kind: str, x: NDArray | None, x0: float) -> NDArray:
+def _distance(kind: str, x: np.ndarray | None, x0: float) -> np.ndarray:
     """Return ln(x / x0) for a power function, and x - x0 for an exponential one."""
     assert x is not None  # only a constant depends on no other variable
     return np.log(np.maximum(x, 1e-12) / x0) if kind == "power" else np.asarray(x, dtype=float) - x0
 
 
-def _out_of_range(p: Mapping[str, NDArray]) -> bool:
+def _out_of_range(p: Mapping[str, np.ndarray]) -> bool:
     """Return whether a parameter that must be positive is not, at any state."""
     return any(np.any(~(v > 0)) for name, v in p.items() if name not in ANY_SIGN)

@@ -15,7 +15,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.special import erf, erfc
 
 from fowtio_model.conventions import freeze, frozen, lever_stiffness, point_motion
@@ -54,14 +53,14 @@ class DragMembers:
         1 for plates with the drag 2 K |u| max(u, 0) = K |u| u + K u² along their axis.
     """
 
-    position: NDArray
-    axis: NDArray
-    factor: NDArray
-    axial: NDArray
-    across: NDArray = field(default_factory=partial(np.array, 0.0))
-    weights: NDArray = field(default_factory=partial(np.array, 1.0))
-    cutoff: NDArray = field(default_factory=partial(np.array, 0.0))
-    one_sided: NDArray = field(default_factory=partial(np.array, 0.0))
+    position: np.ndarray
+    axis: np.ndarray
+    factor: np.ndarray
+    axial: np.ndarray
+    across: np.ndarray = field(default_factory=partial(np.array, 0.0))
+    weights: np.ndarray = field(default_factory=partial(np.array, 1.0))
+    cutoff: np.ndarray = field(default_factory=partial(np.array, 0.0))
+    one_sided: np.ndarray = field(default_factory=partial(np.array, 0.0))
 
     __repr__ = brief_repr
 
@@ -74,11 +73,11 @@ class DragMembers:
         return len(self.factor)
 
     @property
-    def factors(self) -> NDArray:
+    def factors(self) -> np.ndarray:
         """K (elements, 2) along the two resisted directions [kg/m]."""
         return self.factor[:, None] * self.weights
 
-    def take(self, index: NDArray) -> DragMembers:
+    def take(self, index: np.ndarray) -> DragMembers:
         """Return the elements with some indices, or those of a mask."""
         return DragMembers(**{key: value[index] for key, value in vars(self).items()})
 
@@ -88,7 +87,7 @@ class DragMembers:
         return replace(self, factor=self.factor * gain**3, cutoff=0 * self.cutoff)
 
 
-def high_pass(omega: NDArray | float, cutoff: NDArray | float) -> NDArray:
+def high_pass(omega: np.ndarray | float, cutoff: np.ndarray | float) -> np.ndarray:
     """Return the transfer function iω / (iω + cutoff) at frequencies [rad/s]."""
     return 1 / (1 - 1j * cutoff / np.maximum(omega, 1e-30))
 
@@ -106,7 +105,7 @@ def no_drag() -> DragMembers:
     )
 
 
-def resisted_directions(members: DragMembers) -> NDArray:
+def resisted_directions(members: DragMembers) -> np.ndarray:
     """Return the two unit vectors (elements, 2, 3) along which each element has drag.
 
     A strip has two perpendicular ones across its axis. An end plate has its normal, and zero.
@@ -123,7 +122,7 @@ def resisted_directions(members: DragMembers) -> NDArray:
     return np.stack([np.where(is_plate, axis, first), np.where(is_plate, 0.0, second)], axis=1)
 
 
-def element_motion(members: DragMembers, directions: NDArray) -> NDArray:
+def element_motion(members: DragMembers, directions: np.ndarray) -> np.ndarray:
     """Return the motion of the elements along their resisted directions.
 
     Parameters
@@ -141,7 +140,7 @@ def element_motion(members: DragMembers, directions: NDArray) -> NDArray:
     return directions @ point_motion(members.position)
 
 
-def borgman_coefficients(covariance: NDArray) -> NDArray:
+def borgman_coefficients(covariance: np.ndarray) -> np.ndarray:
     """Return the matrix b for which b u is the least-squares fit of |u| u, for a Gaussian u.
 
     In one dimension b = √(8/π) σ. In two, b = E[|u| u uᵀ] C⁻¹ has the principal axes of the
@@ -186,7 +185,7 @@ def borgman_coefficients(covariance: NDArray) -> NDArray:
     return b
 
 
-def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
+def mean_flow_coefficients(covariance: np.ndarray, mean: np.ndarray) -> np.ndarray:
     """Return the linear coefficients of |v| v for a Gaussian velocity u with a mean flow.
 
     With v = mean + u, the least-squares coefficients of u are the expected Jacobian
@@ -216,7 +215,7 @@ def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     return 3 * np.pi / 4 * (n * (_WEIGHTS * folded_mean)[..., None, :]) @ n.mT
 
 
-def mean_drag_increase(covariance: NDArray, mean: NDArray) -> NDArray:
+def mean_drag_increase(covariance: np.ndarray, mean: np.ndarray) -> np.ndarray:
     """Return E[|v| v] - |U| U (..., 2) [m²/s²], by which an oscillation raises the mean drag.
 
     The Gaussian velocity v has a `covariance` (..., 2, 2) [m²/s²] about its `mean` U (..., 2)
@@ -233,12 +232,14 @@ def mean_drag_increase(covariance: NDArray, mean: NDArray) -> NDArray:
     return 3 * np.pi / 8 * (n * (_WEIGHTS * increase)[..., None, :]).sum(axis=-1)
 
 
-def major_angle(matrix: NDArray) -> NDArray:
+def major_angle(matrix: np.ndarray) -> np.ndarray:
     """Return the angle [rad] of the major axis of symmetric matrices (..., 2, 2)."""
     return np.arctan2(2 * matrix[..., 0, 1], matrix[..., 0, 0] - matrix[..., 1, 1]) / 2
 
 
-def _projections(covariance: NDArray, mean: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _projections(
+    covariance: np.ndarray, mean: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Project a plane Gaussian velocity v on the directions of a Gauss rule over half a turn.
 
     Returns
@@ -257,7 +258,7 @@ def _projections(covariance: NDArray, mean: NDArray) -> tuple[NDArray, NDArray, 
     return n, (mean[..., None] * n).sum(axis=-2), width
 
 
-def steady_drag(members: DragMembers, velocity: NDArray, body: Body = PLATFORM) -> NDArray:
+def steady_drag(members: DragMembers, velocity: np.ndarray, body: Body = PLATFORM) -> np.ndarray:
     """Return the force on a body at rest in a steady flow.
 
     Parameters
@@ -278,7 +279,7 @@ def steady_drag(members: DragMembers, velocity: NDArray, body: Body = PLATFORM) 
     return np.einsum("ski,sk->i", motion, _steady_forces(members, velocity))
 
 
-def steady_drag_stiffness(members: DragMembers, velocity: NDArray) -> NDArray:
+def steady_drag_stiffness(members: DragMembers, velocity: np.ndarray) -> np.ndarray:
     """Return the stiffness (6, 6) of the `steady_drag`, whose levers turn with the platform.
 
     The moorings hold that drag, and their levers turn too. Without this counterpart, the roll of a
@@ -287,7 +288,7 @@ def steady_drag_stiffness(members: DragMembers, velocity: NDArray) -> NDArray:
     return lever_stiffness(members.position, _steady_forces(members, velocity))
 
 
-def _steady_forces(members: DragMembers, velocity: NDArray) -> NDArray:
+def _steady_forces(members: DragMembers, velocity: np.ndarray) -> np.ndarray:
     """Return the drag (elements, 3) [N] of elements at rest in a flow (elements, 3) [m/s]."""
     directions = resisted_directions(members)
     unfiltered = members.cutoff == 0  # a high-pass filter removes a steady flow
@@ -300,8 +301,8 @@ def _steady_forces(members: DragMembers, velocity: NDArray) -> NDArray:
 
 
 def linear_drag(
-    members: DragMembers, motion: NDArray, coefficients: NDArray
-) -> tuple[NDArray, NDArray]:
+    members: DragMembers, motion: np.ndarray, coefficients: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the linearised drag damping and the drag force per water velocity.
 
     Parameters

@@ -8,7 +8,6 @@ Theory: docs/theory/floater.md#hull
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import attitude, skew
 from fowtio_model.dynamics.periodic_record import PeriodicRecord
@@ -18,7 +17,7 @@ from fowtio_model.hydro.drag.elements import DragMembers, resisted_directions
 class RotatedLevers:
     """The drag elements of a platform in a record of its roll, pitch and yaw (times, 3) [rad]."""
 
-    def __init__(self, members: DragMembers, record: PeriodicRecord, angles: NDArray) -> None:
+    def __init__(self, members: DragMembers, record: PeriodicRecord, angles: np.ndarray) -> None:
         """Prepare the rotation of the drag elements by roll, pitch and yaw (times, 3) [rad].
 
         The lever r of an element is its position from the platform's origin. It has drag in two
@@ -33,7 +32,7 @@ class RotatedLevers:
         self.products = products.reshape(-1, 9).astype(np.float32)
         self.factors = members.factors.reshape(-1, 1).astype(np.float32)
 
-    def added_velocity(self, transfer: NDArray) -> NDArray:
+    def added_velocity(self, transfer: np.ndarray) -> np.ndarray:
         """Return the velocity (times, 2 × elements) of the elements beyond the linear one [m/s].
 
         It is d/dt (R r - r - θ × r) along the resisted directions, for the rotation matrix R of
@@ -45,7 +44,7 @@ class RotatedLevers:
         rate = record.series(transfer * record.rate(beyond_linear))
         return rate.astype(np.float32) @ self.products.T
 
-    def added_moment(self, squares: NDArray) -> NDArray:
+    def added_moment(self, squares: np.ndarray) -> np.ndarray:
         """Return the moment Σ (R r - r) × F (times, 3) due to the rotation R of the levers r [N m].
 
         The drag F is K times the `squares` |u| u (times, 2 × elements) [m²/s²].

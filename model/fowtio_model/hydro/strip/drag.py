@@ -13,7 +13,6 @@ from collections.abc import Iterator
 from functools import cache
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.hydro.drag.elements import DragMembers, joined_drag
 from fowtio_model.hydro.drag.surface import SurfaceDrag
@@ -72,7 +71,9 @@ def surface_drag(
     return SurfaceDrag(members=drag, depth=depth, gravity=gravity) if len(drag) else None
 
 
-def _strips(member: StripMember, along: NDArray, rho_length: NDArray) -> Iterator[DragMembers]:
+def _strips(
+    member: StripMember, along: np.ndarray, rho_length: np.ndarray
+) -> Iterator[DragMembers]:
     """Yield the drag elements of a member's strips.
 
     The strips lie at the fractions `along` (strips,) of the member. `rho_length` is the water
@@ -110,7 +111,7 @@ def _strips(member: StripMember, along: NDArray, rho_length: NDArray) -> Iterato
 
 
 def _faces(
-    position: NDArray, normal: NDArray, factor: NDArray, face: FaceDrag
+    position: np.ndarray, normal: np.ndarray, factor: np.ndarray, face: FaceDrag
 ) -> Iterator[DragMembers]:
     """Yield flat faces as drag elements: their unfiltered part and, if any, the filtered one.
 

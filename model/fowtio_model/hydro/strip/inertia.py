@@ -18,7 +18,6 @@ from itertools import pairwise
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import frozen
 from fowtio_model.hydro.coefficients import HydroCoefficients
@@ -41,13 +40,13 @@ _RECTANGLE = np.array([2.23, 1.98, 1.70, 1.51, 1.36, 1.21, 1.14])
 class _InertiaElements(NamedTuple):
     """The arrays of `InertiaElements` and `DriftMembers`, with masses divided by the density."""
 
-    position: NDArray
-    added: NDArray
-    inertia: NDArray
-    diffracting: NDArray
-    pressure_area: NDArray
-    volume: NDArray
-    radius: NDArray
+    position: np.ndarray
+    added: np.ndarray
+    inertia: np.ndarray
+    diffracting: np.ndarray
+    pressure_area: np.ndarray
+    volume: np.ndarray
+    radius: np.ndarray
 
 
 def inertia_elements(
@@ -55,7 +54,7 @@ def inertia_elements(
     density: float,
     gravity: float,
     length_scale: float | None = None,
-    nodes: NDArray = _NO_NODES,
+    nodes: np.ndarray = _NO_NODES,
 ) -> InertiaElements | None:
     """Divide members into strips and joints with Morison's inertia terms, and add their buoyancy.
 
@@ -177,7 +176,7 @@ def _joined(parts: Iterable[_InertiaElements]) -> _InertiaElements:
 
 
 def _wetted_strips(
-    member: StripMember, length_scale: float, nodes: NDArray = _NO_NODES
+    member: StripMember, length_scale: float, nodes: np.ndarray = _NO_NODES
 ) -> _InertiaElements:
     """Divide the wetted part of a member into strips, and return two Gauss points of each.
 
@@ -200,7 +199,7 @@ def _wetted_strips(
     return _strips(member, gauss_points, step.repeat(2) * member.length / 2)
 
 
-def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaElements:
+def _strips(member: StripMember, along: np.ndarray, length: np.ndarray) -> _InertiaElements:
     """Return the inertia terms of Morison's equation for strips, divided by the water density.
 
     The strips lie at the fractions `along` (strips,) of the member, and have a `length` each [m].
@@ -211,7 +210,7 @@ def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaEle
     frame = member.frame
     axis = frame[2]
 
-    def tensor(*per_length: NDArray | float) -> NDArray:
+    def tensor(*per_length: np.ndarray | float) -> np.ndarray:
         """Return tensors (strips, 3, 3) from their values along side A, side B and the axis."""
         return np.einsum("as,ai,aj->sij", [length * value for value in per_length], frame, frame)
 

@@ -13,7 +13,6 @@ from functools import partial
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.rigid_body import RigidBody
 from fowtio_model.hydro.strip.shape import MemberShape, Solids
@@ -67,15 +66,15 @@ class StripMember(MemberShape):
         For sides A and B, if the drag acts on the four faces instead of the axis.
     """
 
-    drag: NDArray = field(default_factory=partial(np.zeros, (2, 2)))
-    added_mass: NDArray = field(default_factory=partial(np.ones, (2, 2)))
-    pressure: NDArray = field(default_factory=partial(np.ones, 2))
-    buoyancy: NDArray = field(default_factory=partial(np.ones, 2))
-    axial_drag: NDArray = field(default_factory=partial(np.zeros, 2))
-    axial_added_mass: NDArray = field(default_factory=partial(np.zeros, 2))
-    axial_pressure: NDArray = field(default_factory=partial(np.ones, 2))
-    growth: NDArray = field(default_factory=partial(np.zeros, 2))
-    growth_density: NDArray = field(default_factory=partial(np.zeros, 2))
+    drag: np.ndarray = field(default_factory=partial(np.zeros, (2, 2)))
+    added_mass: np.ndarray = field(default_factory=partial(np.ones, (2, 2)))
+    pressure: np.ndarray = field(default_factory=partial(np.ones, 2))
+    buoyancy: np.ndarray = field(default_factory=partial(np.ones, 2))
+    axial_drag: np.ndarray = field(default_factory=partial(np.zeros, 2))
+    axial_added_mass: np.ndarray = field(default_factory=partial(np.zeros, 2))
+    axial_pressure: np.ndarray = field(default_factory=partial(np.ones, 2))
+    growth: np.ndarray = field(default_factory=partial(np.zeros, 2))
+    growth_density: np.ndarray = field(default_factory=partial(np.zeros, 2))
     potential: bool = False
     diffracts: bool = False
     faces: tuple[FaceDrag, ...] = ()
@@ -106,12 +105,12 @@ class Joint:
     face: FaceDrag = FaceDrag()
 
     @property
-    def position(self) -> NDArray:
+    def position(self) -> np.ndarray:
         """The common point (3,) [m]."""
         member, end = self.ends[0]
         return member.end if end else member.start
 
-    def outward(self, power: int, *, potential: bool = False) -> NDArray:
+    def outward(self, power: int, *, potential: bool = False) -> np.ndarray:
         """Return the sum (3,) over the ends of π R^power times the outward normal.
 
         R is the radius of a member's end. The power 2 gives the exposed area, 3 serves the added
@@ -149,7 +148,7 @@ class Members:
         return tuple(dict.fromkeys(m.name for m in self.segments))
 
     @property
-    def points(self) -> NDArray:
+    def points(self) -> np.ndarray:
         """Both ends (2 × segments, 3) of all segments [m]."""
         return np.reshape([(m.start, m.end) for m in self.segments], (-1, 3))
 
@@ -241,7 +240,7 @@ def growth_slices(members: Members) -> list[RigidBody]:
     return bodies_of(slices)
 
 
-def bodies_of(moments: Iterable[NDArray]) -> list[RigidBody]:
+def bodies_of(moments: Iterable[np.ndarray]) -> list[RigidBody]:
     """Return a rigid body for each matrix of mass moments, unless it has no mass.
 
     The moments (4, 4) are ∫ p pᵀ dm with p = (x, y, z, 1). Their last column has the first moments

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Self
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import weight_stiffness
 
@@ -41,8 +41,8 @@ class MemberShape:
     """
 
     name: str
-    start: NDArray
-    end: NDArray
+    start: np.ndarray
+    end: np.ndarray
     diameter: float
     end_diameter: float | None = None
     sides: tuple[float, float] | None = None
@@ -60,7 +60,7 @@ class MemberShape:
         return self.diameter, self.diameter if self.end_diameter is None else self.end_diameter
 
     @property
-    def size(self) -> NDArray:
+    def size(self) -> np.ndarray:
         """Extent (2, 2) of the sections at start and end, along sides A and B [m]."""
         if self.sides is None:
             return np.array([(d, d) for d in self.diameters])
@@ -90,7 +90,7 @@ class MemberShape:
         return float(np.min([self.start[2], self.end[2]] - reach))
 
     @property
-    def frame(self) -> NDArray:
+    def frame(self) -> np.ndarray:
         """Unit vectors (3, 3) along side A, side B and the axis, as HydroDyn defines them."""
         x, y, z = ((self.end - self.start) / self.length).tolist()
 
@@ -107,16 +107,16 @@ class MemberShape:
         low, high = self.start[2], self.end[2]
         return 1.0 if high <= level else 0.0 if low >= level else (level - low) / (high - low)
 
-    def points(self, along: ArrayLike) -> NDArray:
+    def points(self, along: ArrayLike) -> np.ndarray:
         """Return the points (..., 3) of the axis at fractions (...) of the length."""
         return between([self.start, self.end], along)
 
-    def taper(self, along: NDArray) -> NDArray:
+    def taper(self, along: np.ndarray) -> np.ndarray:
         """Return dA/dl (points, 2) [m] due to each side's slope, at fractions of the length."""
         slope = (self.size[1] - self.size[0]) / self.length
         return self.fullness * slope * between(self.size, along)[:, ::-1]
 
-    def resized(self, size: NDArray) -> Self:
+    def resized(self, size: np.ndarray) -> Self:
         """Return the member with other extents (2, 2) [m]: at start and end, of sides A and B."""
         if self.sides is None:
             return replace(self, diameter=float(size[0, 0]), end_diameter=float(size[1, 0]))
@@ -132,7 +132,7 @@ class MemberShape:
         cut = self.resized(between(self.size, [0.0, fraction]))
         return replace(cut, end=self.points(fraction) * [1.0, 1.0, 0.0])
 
-    def panels(self, corners: int = CORNERS) -> NDArray:
+    def panels(self, corners: int = CORNERS) -> np.ndarray:
         """Return the closed surface (panels, 4, 3) with outward normals.
 
         A circle is replaced by a polygon of equal area with that number of `corners`.
@@ -154,7 +154,7 @@ class MemberShape:
         return np.concatenate([np.stack(np.broadcast_arrays(*face), axis=1) for face in faces])
 
 
-def between(ends: ArrayLike, along: ArrayLike) -> NDArray:
+def between(ends: ArrayLike, along: ArrayLike) -> np.ndarray:
     """Interpolate values (2, ...) at the ends of a member to fractions of its length."""
     first, last = np.asarray(ends, dtype=float)
     return first + np.multiply.outer(along, last - first)
@@ -176,7 +176,7 @@ class Solids:
         gyration = [1 / 12 if m.sides else 1 / 16 for m in members]
         self.gyration = np.einsum("m,mai,maj->maij", gyration, across, across)
 
-    def sections(self, along: NDArray, inset: NDArray | float = 0.0) -> NDArray:
+    def sections(self, along: np.ndarray, inset: np.ndarray | float = 0.0) -> np.ndarray:
         """Return the moments ∫ p pᵀ dA (members, points, 4, 4) of sections, p = (x, y, z, 1).
 
         They lie at the fractions `along` (members, points) of the lengths, inside a wall of the
@@ -197,10 +197,10 @@ class Solids:
 
     def moments(
         self,
-        first: NDArray | float = 0.0,
-        last: NDArray | float = 1.0,
-        inset: NDArray | float = 0.0,
-    ) -> NDArray:
+        first: np.ndarray | float = 0.0,
+        last: np.ndarray | float = 1.0,
+        inset: np.ndarray | float = 0.0,
+    ) -> np.ndarray:
         """Return the moments ∫ p pᵀ dV (members, 4, 4), p = (x, y, z, 1), by Gauss quadrature.
 
         The volumes reach from the fraction `first` of the lengths to `last`, inside a wall of the
@@ -214,7 +214,7 @@ class Solids:
 
 def buoyancy(
     members: Sequence[MemberShape], *, density: float, gravity: float
-) -> tuple[float, NDArray, NDArray]:
+) -> tuple[float, np.ndarray, np.ndarray]:
     """Return the displaced volume [m³], its centre (3,) [m] and the hydrostatic stiffness (6, 6).
 
     Each member is a closed body, which still water may cut in any way.
@@ -224,8 +224,8 @@ def buoyancy(
 
 
 def panel_buoyancy(
-    panels: NDArray, *, density: float, gravity: float
-) -> tuple[float, NDArray, NDArray]:
+    panels: np.ndarray, *, density: float, gravity: float
+) -> tuple[float, np.ndarray, np.ndarray]:
     """Return the `buoyancy` of panels (panels, 4, 3) [m] that enclose a hull below still water.
 
     The integrals over the volume and the waterplane follow from the wetted surface by the
@@ -249,14 +249,14 @@ def panel_buoyancy(
     return volume, centre, density * gravity * unit_stiffness(volume, centre, waterplane)
 
 
-def unit_stiffness(volume: float, centre: NDArray, waterplane: NDArray) -> NDArray:
+def unit_stiffness(volume: float, centre: np.ndarray, waterplane: np.ndarray) -> np.ndarray:
     """Return the hydrostatic stiffness (6, 6) divided by ρ g, for waterplane moments (4, 4)."""
     rise = np.zeros((6, 4))  # of a point of the waterplane: heave + y roll - x pitch
     rise[2, 3], rise[3, 1], rise[4, 0] = 1.0, 1.0, -1.0
     return rise @ waterplane @ rise.T + weight_stiffness(-volume, centre, gravity=1.0)
 
 
-def submerged(triangles: NDArray) -> NDArray:
+def submerged(triangles: np.ndarray) -> np.ndarray:
     """Clip triangles (triangles, 3, 3) at still water, for integrals over their wetted part.
 
     A triangle with one dry corner stays whole. Its dry tip is appended with reversed orientation,
@@ -265,7 +265,7 @@ def submerged(triangles: NDArray) -> NDArray:
     wet = triangles[..., 2] < 0
     wet_corners = wet.sum(axis=1)
 
-    def tips(chosen: NDArray, is_apex: NDArray, order: list[int]) -> NDArray:
+    def tips(chosen: np.ndarray, is_apex: np.ndarray, order: list[int]) -> np.ndarray:
         """Return the part of each chosen triangle between one corner, its apex, and z = 0."""
         apex_first = (is_apex[chosen].argmax(axis=1)[:, None] + order) % 3
         corners = np.take_along_axis(triangles[chosen], apex_first[..., None], axis=1)

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import block_diag
 
 from fowtio_model.conventions import PLATFORM_DOFS, freeze
@@ -90,11 +90,11 @@ class RadiationFit:
         Lowest eigenvalue of the scaled damping matrix before and after passivity was enforced.
     """
 
-    a: NDArray
-    b: NDArray
-    c: NDArray
-    added_mass_change: NDArray
-    error: NDArray
+    a: np.ndarray
+    b: np.ndarray
+    c: np.ndarray
+    added_mass_change: np.ndarray
+    error: np.ndarray
     blocks: tuple[tuple[str, ...], ...]
     orders: tuple[int, ...]
     min_damping: tuple[float, float]
@@ -107,7 +107,7 @@ class RadiationFit:
         """Largest error of all significant pairs, relative to the peak of the pair."""
         return float(np.nanmax(self.error, initial=0.0))
 
-    def __call__(self, omega: ArrayLike) -> NDArray:
+    def __call__(self, omega: ArrayLike) -> np.ndarray:
         """Return K (frequencies, 6, 6) at omega [rad/s], about A_inf of the data."""
         omega = np.asarray(omega, dtype=float)
         memory = frequency_response(self.a, self.b, self.c, omega)
@@ -115,7 +115,10 @@ class RadiationFit:
 
 
 def fit_radiation(
-    hydro: HydroCoefficients, responses: ResponseSensitivity, data: NDArray, time_scale: float = 1.0
+    hydro: HydroCoefficients,
+    responses: ResponseSensitivity,
+    data: np.ndarray,
+    time_scale: float = 1.0,
 ) -> RadiationFit:
     """Return a stable, passive state space of the radiation of a body.
 
@@ -177,7 +180,9 @@ def fit_radiation(
     )
 
 
-def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray, NDArray]:
+def _fitting_grid(
+    data: np.ndarray, natural: np.ndarray, top: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return frequencies [rad/s] for the fit of the radiation, and the minimum weight of each.
 
     They are those of the data (weight 1) and some between. Those beyond them, from a quarter of the
@@ -202,7 +207,7 @@ def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray,
     return omega, floor[first]
 
 
-def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
+def _beside_singularities(hydro: HydroCoefficients, data: np.ndarray) -> np.ndarray:
     """Return the frequencies of `data` without those at which the radiation kernel K is singular.
 
     An undamped resonance, as of a moonpool, makes K scatter by more than the peak of the damping.
@@ -218,7 +223,7 @@ def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
     return data[~singular]
 
 
-def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:
+def _noise(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
     """Return the scatter (frequencies, 6, 6) of the radiation kernel near omega [rad/s].
 
     It is the second difference of the added mass that the damping does not imply, times omega. No
@@ -232,7 +237,7 @@ def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:
     return (near[..., None, None] * scatter).max(axis=1, initial=0.0)
 
 
-def _significant(peak: NDArray, inertia: NDArray) -> NDArray:
+def _significant(peak: np.ndarray, inertia: np.ndarray) -> np.ndarray:
     """Return which pairs (6, 6) of motions have a radiation damping that is worth fitting.
 
     `peak` (6, 6) is the largest damping of each pair. `inertia` (6,) is the highest frequency times
@@ -248,7 +253,7 @@ def _significant(peak: NDArray, inertia: NDArray) -> NDArray:
     return coupled & (peak > 0) & radiates & radiates[:, None]
 
 
-def _blocks(significant: NDArray) -> list[list[int]]:
+def _blocks(significant: np.ndarray) -> list[list[int]]:
     """Return the groups of degrees of freedom that significant pairs connect."""
     count, label = scipy.sparse.csgraph.connected_components(
         scipy.sparse.coo_array(significant), directed=False
@@ -287,15 +292,15 @@ class _BlockProblem:
         See `KnownRadiation.peak_omega`.
     """
 
-    omega: NDArray
-    g: NDArray
-    weight: NDArray
-    error_weight: NDArray
-    scale: NDArray
+    omega: np.ndarray
+    g: np.ndarray
+    weight: np.ndarray
+    error_weight: np.ndarray
+    scale: np.ndarray
     peak_omega: float
 
 
-def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _PassiveFit:
+def _fit_block(known: KnownRadiation, per_error: np.ndarray, block: list[int]) -> _PassiveFit:
     """Fit G = K / (iω), with the radiation kernel K of coupled DOFs, passively with few poles.
 
     Poles are added where the error is largest. A block of one motion is also fitted afresh with
@@ -322,14 +327,14 @@ def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _
     return next(f for f in fits if f.error <= enough)
 
 
-def _poles_with_added_pair(problem: _BlockProblem, fit: RationalFit) -> NDArray:
+def _poles_with_added_pair(problem: _BlockProblem, fit: RationalFit) -> np.ndarray:
     """Return the poles of a fit, and one more pair at the frequency of its largest error."""
     error = np.abs(fit(problem.omega) - problem.g) * problem.error_weight  # (frequencies, entries)
     worst_omega = problem.omega[error.max(axis=1).argmax()]
     return np.append(fit.poles, (1j - START_DAMPING) * worst_omega)
 
 
-def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _BlockProblem:
+def _block_problem(known: KnownRadiation, per_error: np.ndarray, block: list[int]) -> _BlockProblem:
     """Return the function G = K / (iω) of one block of motions, and the weights of its fit.
 
     K = B + iω (A - A∞) is the radiation kernel, and `block` lists coupled platform DOFs.
@@ -366,7 +371,7 @@ def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) 
     )
 
 
-def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
+def _fit_from(problem: _BlockProblem, poles: np.ndarray) -> _PassiveFit:
     """Return the passive fit with the poles that vector fitting finds from starting poles.
 
     The fitted function is G = K / (iω), with the radiation kernel K of one group of coupled DOFs.
@@ -409,7 +414,9 @@ def _passivity_check(problem: _BlockProblem, basis: RationalBasis, unknowns: int
     return DampingCheck(damping, problem.scale, slice(0, unknowns))
 
 
-def _least_squares(basis: NDArray, g: NDArray, weight: NDArray) -> tuple[NDArray, NDArray]:
+def _least_squares(
+    basis: np.ndarray, g: np.ndarray, weight: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Fit G (frequencies, pairs) in a basis (frequencies, functions) by QR, without constraints.
 
     Returns the coefficients, pair after pair, and R⁻¹, the inverse root of the normal matrix.
@@ -428,7 +435,9 @@ def _least_squares(basis: NDArray, g: NDArray, weight: NDArray) -> tuple[NDArray
     return np.concatenate(coefficients), block_diag(*roots)
 
 
-def _stack(blocks: list[list[int]], fits: list[RationalFit]) -> tuple[NDArray, NDArray, NDArray]:
+def _stack(
+    blocks: list[list[int]], fits: list[RationalFit]
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Join the state spaces of all blocks to a block-diagonal A, B (states, 6), C (6, states)."""
     parts = [realise(fit) for fit in fits]
     order = sum(len(a) for a, _, _ in parts)

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 from scipy.linalg import block_diag, eigvals
 
 from fowtio_model.frequencies import midpoints
@@ -39,17 +38,17 @@ class DampingCheck:
         Where the coefficients of the upper triangle are among all unknowns, entry after entry.
     """
 
-    basis: NDArray
-    scale: NDArray
+    basis: np.ndarray
+    scale: np.ndarray
     span: slice
 
-    def damping(self, unknowns: NDArray) -> NDArray:
+    def damping(self, unknowns: np.ndarray) -> np.ndarray:
         """Return the scaled damping matrices (frequencies, dofs, dofs)."""
         i, j = np.triu_indices(len(self.scale))
         upper = self.basis @ unknowns[self.span].reshape(len(i), -1).T
         return symmetric(upper / (self.scale[i] * self.scale[j]))
 
-    def planes(self, damping: NDArray, values: NDArray, count: int) -> NDArray:
+    def planes(self, damping: np.ndarray, values: np.ndarray, count: int) -> np.ndarray:
         """Return a constraint plane for each negative minimum of the eigenvalues.
 
         With the eigenvector u at such a minimum, uᵀ B u is linear in the unknowns. Its gradient is
@@ -84,7 +83,7 @@ class DampingCheck:
         return np.concatenate(planes)
 
 
-def low_frequency_decay(omega: NDArray, peak_omega: float) -> NDArray:
+def low_frequency_decay(omega: np.ndarray, peak_omega: float) -> np.ndarray:
     """Return factors (frequencies, 1) that fall as ω² below the frequency of the peak damping.
 
     The damping of a rational kernel with K(0) = 0 falls in the same way, and so must the margin and
@@ -94,14 +93,14 @@ def low_frequency_decay(omega: NDArray, peak_omega: float) -> NDArray:
     return np.minimum(omega[:, None] / peak_omega, 1.0) ** 2
 
 
-def _negative_minima(values: NDArray) -> NDArray:
+def _negative_minima(values: np.ndarray) -> np.ndarray:
     """Return the indices of the negative local minima of a sequence, including its two ends."""
     padded = np.pad(values, 1, constant_values=np.inf)
     before, after = padded[:-2], padded[2:]
     return np.flatnonzero((values < -_ZERO) & (values <= before) & (values < after))
 
 
-def symmetric(upper: NDArray) -> NDArray:
+def symmetric(upper: np.ndarray) -> np.ndarray:
     """Return the symmetric matrices (..., m, m) of upper triangles (..., m (m + 1) / 2)."""
     m = int((np.sqrt(8 * upper.shape[-1] + 1) - 1) / 2)
     i, j = np.triu_indices(m)
@@ -110,7 +109,7 @@ def symmetric(upper: NDArray) -> NDArray:
     return out
 
 
-def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
+def realise(fit: RationalFit) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return A, B, C of the radiation kernel K = s G of a group of coupled DOFs.
 
     K vanishes at s = 0, so the symmetric matrix G = K / s is what has been fitted. The fit holds
@@ -126,7 +125,7 @@ def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
 
 
 def min_damping(
-    a: NDArray, b: NDArray, c: NDArray, scale: NDArray, top: float
+    a: np.ndarray, b: np.ndarray, c: np.ndarray, scale: np.ndarray, top: float
 ) -> tuple[float, list[float]]:
     """Return the minimum eigenvalue of the scaled damping matrix over all frequencies.
 
@@ -163,7 +162,7 @@ def min_damping(
     return float(lowest.min()), [float(omega) for omega in grid[negative_minima]]
 
 
-def _zero_crossings(a: NDArray, b: NDArray, c: NDArray, scale: NDArray) -> NDArray:
+def _zero_crossings(a: np.ndarray, b: np.ndarray, c: np.ndarray, scale: np.ndarray) -> np.ndarray:
     """Return the frequencies [rad/s] at which an eigenvalue of the damping matrix is zero.
 
     They are the imaginary eigenvalues of the pencil of K(s) + K(-s)ᵀ, for the radiation kernel
@@ -185,7 +184,7 @@ def _zero_crossings(a: NDArray, b: NDArray, c: NDArray, scale: NDArray) -> NDArr
     return np.abs(values.imag[is_imaginary])
 
 
-def check_grid(poles: NDArray, omega: NDArray) -> NDArray:
+def check_grid(poles: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return frequencies [rad/s] that resolve the peak of every pole and both ends of omega.
 
     The number of frequencies affects only the effort, because `min_damping` finds any negative
@@ -201,12 +200,12 @@ def check_grid(poles: NDArray, omega: NDArray) -> NDArray:
 
 
 def nearest_passive(
-    free: NDArray,
-    root: NDArray,
+    free: np.ndarray,
+    root: np.ndarray,
     checks: Sequence[DampingCheck],
-    planes: NDArray | None = None,
+    planes: np.ndarray | None = None,
     limit: int = 40,
-) -> tuple[NDArray, NDArray, float]:
+) -> tuple[np.ndarray, np.ndarray, float]:
     """Change the coefficients of a fitted radiation kernel K as little as makes it passive.
 
     K is passive if its damping matrix Re K(iω) has no negative eigenvalue at any frequency. The
@@ -264,7 +263,7 @@ def nearest_passive(
     return coefficients, planes, lowest[0]
 
 
-def _eigenvalues(matrices: NDArray) -> NDArray:
+def _eigenvalues(matrices: np.ndarray) -> np.ndarray:
     """Return the ascending eigenvalues of symmetric matrices, in closed form up to 2 × 2."""
     if matrices.shape[-1] > 2:
         return np.linalg.eigvalsh(matrices)
@@ -277,8 +276,8 @@ def _eigenvalues(matrices: NDArray) -> NDArray:
 
 
 def _minimum_change(
-    root: NDArray, planes: NDArray, levels: NDArray
-) -> tuple[NDArray, NDArray] | None:
+    root: np.ndarray, planes: np.ndarray, levels: np.ndarray
+) -> tuple[np.ndarray, np.ndarray] | None:
     """Return the smallest change with planes @ change >= levels, and which planes are active.
 
     With change = root y, this is least distance programming: minimise |y| subject to G y >= h. The

@@ -17,7 +17,6 @@ from copy import copy
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.state_space.radiation.passivity import (
     ROUNDING,
@@ -75,13 +74,13 @@ class KnownRadiation:
         Factor on this weight, below 1 where the data are noisy.
     """
 
-    omega: NDArray
-    k: NDArray
-    floor: NDArray
-    trust: NDArray
+    omega: np.ndarray
+    k: np.ndarray
+    floor: np.ndarray
+    trust: np.ndarray
 
     @property
-    def nodes(self) -> NDArray:
+    def nodes(self) -> np.ndarray:
         """A mask of the frequencies of the data."""
         return self.floor == 1
 
@@ -91,7 +90,7 @@ class KnownRadiation:
         return float(self.omega[self.nodes][damping.argmax(axis=0)].max())
 
 
-def damping_weight(damping: NDArray) -> NDArray:
+def damping_weight(damping: np.ndarray) -> np.ndarray:
     """Return the weights of errors of a damping, which is given relative to the peak of K."""
     return 1 + _LOW_DAMPING / (_NO_DAMPING + damping)
 
@@ -154,8 +153,8 @@ class _ResponseErrors:
     pairs) has the entries of K at the frequencies of the data.
     """
 
-    response: NDArray
-    pair: NDArray
+    response: np.ndarray
+    pair: np.ndarray
 
     @property
     def worst(self) -> float:
@@ -170,10 +169,10 @@ class _Solution:
     """
 
     problem: _Refinement
-    z: NDArray
-    equations: tuple[NDArray, NDArray]
+    z: np.ndarray
+    equations: tuple[np.ndarray, np.ndarray]
     errors: _ResponseErrors
-    weights: tuple[NDArray, NDArray]
+    weights: tuple[np.ndarray, np.ndarray]
 
     def relaxed(self) -> _Solution:
         """Return a copy in which the limit of the worst pair is raised to its error."""
@@ -222,7 +221,7 @@ class _Refinement:
         blocks: Sequence[Sequence[int]],
         target: KnownRadiation,
         responses: ResponseSensitivity,
-        limit: NDArray | None = None,
+        limit: np.ndarray | None = None,
     ) -> None:
         """List the pairs, build the bases, and express the given fits as the starting unknowns.
 
@@ -264,7 +263,7 @@ class _Refinement:
 
     def _unknowns(
         self, fits: Sequence[RationalFit]
-    ) -> tuple[NDArray, list[slice], list[DampingCheck]]:
+    ) -> tuple[np.ndarray, list[slice], list[DampingCheck]]:
         """Return the fits as a vector z, each pair's slice of z, and each block's damping check.
 
         A block is a group of coupled platform motions, and a pair is one entry of its radiation
@@ -290,7 +289,7 @@ class _Refinement:
                 offset += len(of_pair)
         return np.concatenate(values), spans, checks
 
-    def with_poles(self, z: NDArray, omega_of_block: Mapping[int, float]) -> _Refinement:
+    def with_poles(self, z: np.ndarray, omega_of_block: Mapping[int, float]) -> _Refinement:
         """Return the problem with a further pair of poles in some blocks, at a frequency [rad/s].
 
         The new poles get zero coefficients, so the fitted kernel K is still that of the unknowns z.
@@ -308,24 +307,24 @@ class _Refinement:
             )
         return _Refinement(fits, self.blocks, self.target, self.responses, self.limit)
 
-    def even_weights(self) -> tuple[NDArray, NDArray]:
+    def even_weights(self) -> tuple[np.ndarray, np.ndarray]:
         """Return weights of one for the responses and the pairs, shaped like their errors."""
         count, responses = self.responses.inverse_size.shape
         return np.ones((count, 2 * responses)), np.ones((self.target.nodes.sum(), len(self.i)))
 
-    def errors(self, z: NDArray) -> _ResponseErrors:
+    def errors(self, z: np.ndarray) -> _ResponseErrors:
         """Return the errors of responses and pairs."""
         slope, change = self.response_change(z)
         response = np.einsum("nrp,np->nr", slope, change) / _RESPONSE_LIMIT
         parts = np.concatenate([response.real, PHASE_WEIGHT * response.imag], axis=1)
         return _ResponseErrors(np.abs(parts), self._pair_errors(z) / (self.peak * self.limit))
 
-    def _pair_errors(self, z: NDArray) -> NDArray:
+    def _pair_errors(self, z: np.ndarray) -> np.ndarray:
         return (np.abs(self._memory(z, self.at_data) - self.k) * self.trust)[self.target.nodes]
 
     def equations(
-        self, z: NDArray, response_weight: NDArray, pair_weight: NDArray
-    ) -> tuple[NDArray, NDArray]:
+        self, z: np.ndarray, response_weight: np.ndarray, pair_weight: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return matrix and right side of the normal equations, linearised about the unknowns z.
 
         They sum three squared errors: of the floater's responses, of the entries (pairs) of the
@@ -342,7 +341,9 @@ class _Refinement:
         background_normal, background_right = self.background
         return normal + background_normal + pair_normal, right + background_right + pair_right
 
-    def _response_equations(self, z: NDArray, weight: NDArray) -> tuple[NDArray, NDArray]:
+    def _response_equations(
+        self, z: np.ndarray, weight: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return matrix and right side of the normal equations for the floater's responses.
 
         About the unknowns z, the relative error of a response is slope (K_fit − K), with the
@@ -362,7 +363,7 @@ class _Refinement:
         bases = [parts(self.at_responses[block], axis=1) for block in self.block_of]
         return normal_equations(bases, matrix.mT @ matrix, np.einsum("nij,ni->nj", matrix, target))
 
-    def fits(self, z: NDArray) -> list[RationalFit]:
+    def fits(self, z: np.ndarray) -> list[RationalFit]:
         """Return the fits of the blocks with coefficients z."""
         return [
             basis.combine(matrix @ z[check.span].reshape(-1, matrix.shape[1]).T)
@@ -374,13 +375,13 @@ class _Refinement:
         self.grids[block] = np.union1d(self.grids[block], omega)
         self.checks[block] = replace(self.checks[block], basis=self._checked_damping(block))
 
-    def _checked_damping(self, block: int) -> NDArray:
+    def _checked_damping(self, block: int) -> np.ndarray:
         """Return the `DampingCheck.basis` (frequencies, functions) of a block on its grid."""
         grid = self.grids[block]
         decay = low_frequency_decay(grid, self.target.peak_omega(self.blocks[block]))
         return self._basis(grid, block).real / decay
 
-    def response_change(self, z: NDArray) -> tuple[NDArray, NDArray]:
+    def response_change(self, z: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the relative change of the responses per change of K, and the change of K.
 
         The shapes are (frequencies, responses, pairs) and (frequencies, pairs), where a pair is an
@@ -401,16 +402,18 @@ class _Refinement:
         slope = -responses.inverse_size[..., None] * (upper + lower)
         return slope, fitted_pairs - responses.radiation[:, i, j]
 
-    def _basis(self, omega: NDArray, block: int) -> NDArray:
+    def _basis(self, omega: np.ndarray, block: int) -> np.ndarray:
         """Return K (frequencies, functions) per unknown of a block."""
         return 1j * omega[:, None] * self.bases[block](1j * omega) @ self.to_rational[block]
 
-    def _memory(self, z: NDArray, bases: list[NDArray]) -> NDArray:
+    def _memory(self, z: np.ndarray, bases: list[np.ndarray]) -> np.ndarray:
         """Return the fitted K (frequencies, pairs) for the unknowns z."""
         columns = [bases[b] @ z[span] for b, span in zip(self.block_of, self.spans, strict=True)]
         return np.stack(columns, axis=1)
 
-    def _pair_equations(self, where: NDArray, weights: NDArray) -> tuple[NDArray, NDArray]:
+    def _pair_equations(
+        self, where: np.ndarray, weights: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return matrix and right side of the normal equations for the entries of K themselves.
 
         The mask `where` selects frequencies, at which the real and imaginary parts have `weights`
@@ -427,7 +430,7 @@ class _Refinement:
             right[span] = matrix.T @ target
         return normal, right
 
-    def _background(self) -> tuple[NDArray, NDArray]:
+    def _background(self) -> tuple[np.ndarray, np.ndarray]:
         """Return normal equations that tie the fit weakly to the kernel K at all frequencies.
 
         The radiation damping has more weight where it is small, because the modes that only drag
@@ -444,7 +447,9 @@ class _Refinement:
         return self._pair_equations(np.ones(len(self.target.omega), dtype=bool), weights)
 
 
-def _reweight(problem: _Refinement, weights: tuple[NDArray, NDArray], rounds: int) -> _Solution:
+def _reweight(
+    problem: _Refinement, weights: tuple[np.ndarray, np.ndarray], rounds: int
+) -> _Solution:
     """Return the passive solution with the smallest largest error in rounds of Lawson's method.
 
     The `weights` of responses and pairs grow where the errors are large. The solution keeps the
@@ -477,8 +482,8 @@ def _reweight(problem: _Refinement, weights: tuple[NDArray, NDArray], rounds: in
 
 
 def _solve(
-    normal: NDArray, right: NDArray, checks: Sequence[DampingCheck], planes: NDArray | None
-) -> tuple[NDArray, NDArray]:
+    normal: np.ndarray, right: np.ndarray, checks: Sequence[DampingCheck], planes: np.ndarray | None
+) -> tuple[np.ndarray, np.ndarray]:
     """Solve normal equations for the coefficients z of a radiation fit without negative damping.
 
     `checks` give the damping matrices for any z. Each row p of `planes` is a constraint p · z ≥ 0
@@ -496,7 +501,7 @@ def _solve(
 
 
 def _exactly_passive(
-    problem: _Refinement, z: NDArray, equations: tuple[NDArray, NDArray]
+    problem: _Refinement, z: np.ndarray, equations: tuple[np.ndarray, np.ndarray]
 ) -> tuple[list[RationalFit], float]:
     """Return radiation fits that are passive at all frequencies, and their minimum damping.
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze
 from fowtio_model.turbine.aero.performance import RotorPerformance
@@ -55,14 +55,14 @@ class BladeSections:
         Slope of the blade axis downwind [rad]. The default is a straight blade.
     """
 
-    radius: NDArray
-    chord: NDArray
-    twist: NDArray
-    angle: NDArray
-    lift: NDArray
-    drag: NDArray
-    prebend: NDArray = None  # type: ignore[assignment]  # set below
-    curve_angle: NDArray = None  # type: ignore[assignment]
+    radius: np.ndarray
+    chord: np.ndarray
+    twist: np.ndarray
+    angle: np.ndarray
+    lift: np.ndarray
+    drag: np.ndarray
+    prebend: np.ndarray = None  # type: ignore[assignment]  # set below
+    curve_angle: np.ndarray = None  # type: ignore[assignment]
 
     def __post_init__(self) -> None:
         n = len(self.radius)
@@ -73,7 +73,7 @@ class BladeSections:
         freeze(self, drag=(n, len(self.angle)), prebend=(n,), curve_angle=(n,))
 
     @property
-    def length(self) -> NDArray:
+    def length(self) -> np.ndarray:
         """Length (sections,) of the element of each section, by the trapezoidal rule [m]."""
         return np.convolve(np.hypot(np.diff(self.radius), np.diff(self.prebend)), [0.5, 0.5])
 
@@ -135,7 +135,7 @@ class BladeElementRotor:
         return float(self.blade.radius[-1] * np.cos(self.cone))
 
     @property
-    def gaps(self) -> NDArray:
+    def gaps(self) -> np.ndarray:
         """Scaled distances (losses, sections) from tip and hub in the active Prandtl losses."""
         radius = self.blade.radius
         hub = self.hub_radius
@@ -143,7 +143,7 @@ class BladeElementRotor:
         return self.blades / 2 * gaps[[self.wake.tip_loss, self.wake.hub_loss and hub > 0]]
 
     @property
-    def ends(self) -> NDArray:
+    def ends(self) -> np.ndarray:
         """Whether the loss of each section is complete. As in AeroDyn, no wind passes there."""
         return self.gaps.min(axis=0, initial=1.0) <= 1e-9
 
@@ -163,10 +163,10 @@ class RotorLoads:
         slope is proportional to [-].
     """
 
-    thrust: NDArray
-    torque: NDArray
-    induction: NDArray
-    normal: NDArray
+    thrust: np.ndarray
+    torque: np.ndarray
+    induction: np.ndarray
+    normal: np.ndarray
 
 
 def rotor_loads(
@@ -228,8 +228,12 @@ def rotor_loads(
 
 
 def section_forces(
-    blade: BladeSections, axial: NDArray, tangential: NDArray, attitude: NDArray, air_density: float
-) -> NDArray:
+    blade: BladeSections,
+    axial: np.ndarray,
+    tangential: np.ndarray,
+    attitude: np.ndarray,
+    air_density: float,
+) -> np.ndarray:
     """Return the forces per length (..., sections, 2) of steady polars [N/m].
 
     Forces and the flow (..., sections) [m/s] are measured downwind and against the
@@ -241,12 +245,12 @@ def section_forces(
 
 def lift_and_drag(
     blade: BladeSections,
-    axial: NDArray,
-    tangential: NDArray,
-    lift: NDArray,
-    drag: NDArray,
+    axial: np.ndarray,
+    tangential: np.ndarray,
+    lift: np.ndarray,
+    drag: np.ndarray,
     air_density: float,
-) -> NDArray:
+) -> np.ndarray:
     """Return forces per length (..., sections, 2) [N/m], given coefficients of lift and drag.
 
     Drag ½ ρ c W² Cd acts along the flow W, and lift ½ ρ c W² Cl across it. Forces and the flow
@@ -257,7 +261,9 @@ def lift_and_drag(
     return np.stack([lift * tangential + drag * axial, drag * tangential - lift * axial], axis=-1)
 
 
-def induced_velocity(rotor: BladeElementRotor, flow: NDArray, from_shaft: NDArray) -> NDArray:
+def induced_velocity(
+    rotor: BladeElementRotor, flow: np.ndarray, from_shaft: np.ndarray
+) -> np.ndarray:
     """Return the induced velocity (..., sections, 2) of an equilibrium wake [m/s].
 
     It is (-a U, a' V), with the axial and tangential induction factors a and a'. The `flow`
@@ -330,14 +336,16 @@ class _Flow:
         Normal to the blade axis and in the plane of rotation, at two azimuths [m/s].
     """
 
-    from_shaft: NDArray
-    local_cone: NDArray
-    attitude: NDArray
-    axial: NDArray
-    tangential: NDArray
+    from_shaft: np.ndarray
+    local_cone: np.ndarray
+    attitude: np.ndarray
+    axial: np.ndarray
+    tangential: np.ndarray
 
 
-def _flow(rotor: BladeElementRotor, wind: NDArray, speed: NDArray, pitch: NDArray) -> _Flow:
+def _flow(
+    rotor: BladeElementRotor, wind: np.ndarray, speed: np.ndarray, pitch: np.ndarray
+) -> _Flow:
     """Return the geometry of the blade sections and the wind that they meet without induction.
 
     The wind speed [m/s], rotor speed [rad/s] and blade pitch [rad] have the same shape. Two
@@ -370,7 +378,11 @@ class _Wake:
     """
 
     def __init__(
-        self, rotor: BladeElementRotor, ratio: NDArray, attitude: NDArray, from_shaft: NDArray
+        self,
+        rotor: BladeElementRotor,
+        ratio: np.ndarray,
+        attitude: np.ndarray,
+        from_shaft: np.ndarray,
     ) -> None:
         """Prepare the momentum balance of sections at the local radii `from_shaft` [m].
 
@@ -386,7 +398,7 @@ class _Wake:
         self.gaps = rotor.gaps
         self.ends = rotor.ends
 
-    def induction(self) -> tuple[NDArray, NDArray]:
+    def induction(self) -> tuple[np.ndarray, np.ndarray]:
         """Return the axial and tangential induction factors a and a' that balance the momentum."""
         _, axial, tangential = self.residual(self._inflow())
         # At the `ends`, Prandtl's tip or hub loss is complete. As in AeroDyn, no wind passes there.
@@ -396,7 +408,7 @@ class _Wake:
         tangential = np.clip(tangential, -_MAX_TANGENTIAL, _MAX_TANGENTIAL)
         return axial, tangential
 
-    def _inflow(self) -> NDArray:
+    def _inflow(self) -> np.ndarray:
         """Return the inflow angle [rad] of zero residual, by bisection and the Illinois method."""
         (old, new), (old_residual, new_residual) = self._interval()
         for step in range(_HALVINGS + _SECANTS):
@@ -414,7 +426,7 @@ class _Wake:
             new, new_residual = trial, residual
         return new
 
-    def _interval(self) -> tuple[NDArray, NDArray]:
+    def _interval(self) -> tuple[np.ndarray, np.ndarray]:
         """Return the first of the `_INTERVALS` in which the residual of a section changes sign.
 
         The results (2, ..., sections) are the inflow angles at its ends [rad], and their residuals.
@@ -431,7 +443,7 @@ class _Wake:
                 break
         return ends, residuals
 
-    def residual(self, inflow: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    def residual(self, inflow: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return the residual and the induction factors a and a' at inflow angles φ [rad].
 
         After Ning (2014), the residual is sin φ / (1 - a) - ratio cos φ / (1 + a'). The induction
@@ -460,7 +472,7 @@ class _Wake:
             return axial_term - cosine * self.ratio * (1 - k_prime), a, a_prime
 
 
-def _axial_induction(k: NDArray, loss: NDArray) -> NDArray:
+def _axial_induction(k: np.ndarray, loss: np.ndarray) -> np.ndarray:
     """Return a = k / (1 + k) up to a = 0.4, and beyond it Buhl's relation as in Ning (2014)."""
     loading = 2 * loss * k
     root = np.sqrt(np.abs(loading - loss * (4 / 3 - loss)))
@@ -468,7 +480,7 @@ def _axial_induction(k: NDArray, loss: NDArray) -> NDArray:
     return np.where(k <= 2 / 3, k / (1 + k), buhl)
 
 
-def polar_coefficients(blade: BladeSections, attack: NDArray) -> tuple[NDArray, NDArray]:
+def polar_coefficients(blade: BladeSections, attack: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Interpolate Cl and Cd linearly at angles of attack (..., sections) [rad]."""
     count = len(blade.angle)
     position = (attack - blade.angle[0]) / (blade.angle[1] - blade.angle[0])
@@ -479,7 +491,7 @@ def polar_coefficients(blade: BladeSections, attack: NDArray) -> tuple[NDArray, 
     # In the flattened tables, the polar of each section follows that of the one before.
     below = whole.astype(np.intp) + np.arange(len(blade.radius)) * count
 
-    def interpolated(table: NDArray) -> NDArray:
+    def interpolated(table: np.ndarray) -> np.ndarray:
         before = table.take(below)
         return before + fraction * (table.ravel()[1:].take(below) - before)
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from numpy.typing import NDArray
+import numpy as np
 
 FEEDTHROUGH = 0.6  # of the first filter
 
@@ -32,8 +32,8 @@ class DynamicInflow:
     time_constant: float | None = None
 
     def response(
-        self, omega: NDArray, radius: NDArray, induction: float, wind_speed: float
-    ) -> NDArray:
+        self, omega: np.ndarray, radius: np.ndarray, induction: float, wind_speed: float
+    ) -> np.ndarray:
         """Return the induced velocity (frequencies, sections) over its equilibrium value.
 
         Øye's filters are (1 + 0.6 iωτ₁) / (1 + iωτ₁) / (1 + iωτ₂) (Snel and Schepers 1995).

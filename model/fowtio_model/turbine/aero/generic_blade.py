@@ -14,7 +14,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.turbine.aero.aerodynamics import Aerodynamics
 from fowtio_model.turbine.aero.blade_element import PITT_PETERS, BladeSections, WakeModel
@@ -148,7 +147,7 @@ def _generic_blade(structure: TurbineStructure, shape: Shape) -> BladeSections:
     )
 
 
-def _first_twist(structure: TurbineStructure, radius: NDArray) -> tuple[NDArray, float]:
+def _first_twist(structure: TurbineStructure, radius: np.ndarray) -> tuple[np.ndarray, float]:
     """Return a first estimate of the twist at radii (sections,) [m], and its scatter [rad].
 
     Most ElastoDyn files repeat the aerodynamic twist as the structural one. Others have zero, or
@@ -164,7 +163,7 @@ def _first_twist(structure: TurbineStructure, radius: NDArray) -> tuple[NDArray,
     return usual, _USUAL_TWIST_SCATTER
 
 
-def _polar(shape: Shape) -> tuple[NDArray, NDArray]:
+def _polar(shape: Shape) -> tuple[np.ndarray, np.ndarray]:
     """Return the lift and drag coefficients (angles,) of the aerofoil."""
     from_zero_lift = (np.degrees(_ANGLES - _ZERO_LIFT_ANGLE) + 180) % 360 - 180
     stall_factor = np.exp(0.12 * shape.stall)  # it scales angle and lift, so the slope remains

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 
@@ -21,21 +20,21 @@ from fowtio_model.conventions import freeze
 class NacelleDrag:
     """Drag areas Cd A [m²] and their centre from the tower top [m], both (3,) in nacelle axes."""
 
-    area: NDArray
-    centre: NDArray
+    area: np.ndarray
+    centre: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, area=(3,), centre=(3,))
         if (self.area < 0).any():
             raise ValueError(f"the drag areas are {self.area.tolist()} m², expected 0 or more")
 
-    def force(self, wind: NDArray, density: float) -> NDArray:
+    def force(self, wind: np.ndarray, density: float) -> np.ndarray:
         """Return the drag (..., 3) [N] in a relative wind (..., 3) [m/s], in nacelle axes."""
         return density / 2 * (np.abs(wind) @ self.area)[..., None] * wind
 
     def linearised(
-        self, wind: NDArray, covariance: NDArray, density: float
-    ) -> tuple[NDArray, NDArray]:
+        self, wind: np.ndarray, covariance: np.ndarray, density: float
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return the expected `force` (..., 3) in Gaussian turbulence, and its slopes (..., 3, 3).
 
         `wind` (..., 3) is the mean, and `covariance` (..., 3, 3) that of the gusts [m²/s²].

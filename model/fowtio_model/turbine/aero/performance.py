@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze, rotation, skew
 from fowtio_model.describe import brief_repr
@@ -55,14 +55,14 @@ class RotorPerformance:
         If the table has fewer than four values in a direction or a dimension is not positive.
     """
 
-    pitch: NDArray
-    tip_speed_ratio: NDArray
-    power: NDArray
-    thrust: NDArray
+    pitch: np.ndarray
+    tip_speed_ratio: np.ndarray
+    power: np.ndarray
+    thrust: np.ndarray
     radius: float
     air_density: float = 1.225
     source: str = ""
-    induction: NDArray = None  # type: ignore[assignment]  # set below
+    induction: np.ndarray = None  # type: ignore[assignment]  # set below
 
     def __post_init__(self) -> None:
         if self.induction is None:
@@ -97,7 +97,7 @@ class RotorPerformance:
         """Bicubic spline of the axial induction."""
         return self._spline(self.induction)
 
-    def _spline(self, coefficient: NDArray) -> scipy.interpolate.RectBivariateSpline:
+    def _spline(self, coefficient: np.ndarray) -> scipy.interpolate.RectBivariateSpline:
         return scipy.interpolate.RectBivariateSpline(self.tip_speed_ratio, self.pitch, coefficient)
 
     @property
@@ -152,11 +152,11 @@ class OperatingSchedule:
         Aerodynamic power [W] and thrust [N] there.
     """
 
-    wind_speed: NDArray
-    rotor_speed: NDArray
-    pitch: NDArray
-    power: NDArray
-    thrust: NDArray
+    wind_speed: np.ndarray
+    rotor_speed: np.ndarray
+    pitch: np.ndarray
+    power: np.ndarray
+    thrust: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(
@@ -180,36 +180,36 @@ class RotorFrame:
         Translation and rotation of the hub per unit of each degree of freedom.
     """
 
-    axis: NDArray
-    hub: NDArray
-    arm: NDArray
-    motion: NDArray
+    axis: np.ndarray
+    hub: np.ndarray
+    arm: np.ndarray
+    motion: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, axis=(3,), hub=(3,), arm=(3,), motion=(6, "q"))
 
     @property
-    def translation(self) -> NDArray:
+    def translation(self) -> np.ndarray:
         """Translation (3, dofs) of the hub per unit of each degree of freedom."""
         return self.motion[:3]
 
     @property
-    def rotation(self) -> NDArray:
+    def rotation(self) -> np.ndarray:
         """Rotation (3, dofs) of the nacelle per unit of each degree of freedom."""
         return self.motion[3:]
 
     @property
-    def thrust_row(self) -> NDArray:
+    def thrust_row(self) -> np.ndarray:
         """Motion (dofs,) of the hub along the shaft: the generalised force of a unit thrust."""
         return self.axis @ self.translation
 
     @property
-    def torque_row(self) -> NDArray:
+    def torque_row(self) -> np.ndarray:
         """Nacelle rotation (dofs,) about the shaft: the generalised force of a unit torque."""
         return self.axis @ self.rotation
 
     @property
-    def spin(self) -> NDArray:
+    def spin(self) -> np.ndarray:
         """The platform motion (6,) that turns the whole turbine by 1 rad about the shaft."""
         return np.concatenate([np.cross(self.hub, self.axis), self.axis])
 
@@ -272,8 +272,8 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
 
 
 def _continued(
-    spline: scipy.interpolate.RectBivariateSpline, ratio: NDArray, pitch: ArrayLike
-) -> NDArray:
+    spline: scipy.interpolate.RectBivariateSpline, ratio: np.ndarray, pitch: ArrayLike
+) -> np.ndarray:
     """Return a thrust or torque coefficient, also above the table's highest tip speed ratio.
 
     There it is extrapolated linearly. Holding it would make a kink, which turbulence turns into a
@@ -286,8 +286,12 @@ def _continued(
 
 
 def mean_loads(
-    rotor: RotorPerformance, wind: NDArray, speed: ArrayLike, pitch: ArrayLike, disk_wind_std: float
-) -> NDArray:
+    rotor: RotorPerformance,
+    wind: np.ndarray,
+    speed: ArrayLike,
+    pitch: ArrayLike,
+    disk_wind_std: float,
+) -> np.ndarray:
     """Return the expected thrust [N] and torque [N m] (2, winds) at mean wind speeds [m/s].
 
     The wind within the disk is Gaussian with the standard deviation `disk_wind_std` [m/s], and is
@@ -361,7 +365,7 @@ def wind_from_load(
     load: ArrayLike,
     *,
     kind: str = "torque",
-) -> NDArray:
+) -> np.ndarray:
     """Return the wind speed relative to the hub at which a rotor has a given torque or thrust.
 
     Parameters
@@ -515,7 +519,7 @@ def hub_sensitivity(
     radius: float,
     *,
     collective: bool = True,
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return hub force and moment per wind at the hub and per rotation rate of the nacelle.
 
     A rotor table gives only the thrust T and the torque Q. The other loads follow from a sum over
@@ -571,7 +575,7 @@ def hub_sensitivity(
 
 def _gradient_sensitivity(
     frame: RotorFrame, rotor: RotorDerivatives, gradient_arm: float
-) -> NDArray:
+) -> np.ndarray:
     """Return hub force and moment (6, 3) per gradient vector [(m/s)/m] of the axial wind.
 
     A gradient g gives the force ½ dQ/dU n × g and the moment -gradient_arm dT/dU n × g, where n is
@@ -583,7 +587,7 @@ def _gradient_sensitivity(
     )
 
 
-def gyroscopic_matrix(frame: RotorFrame, momentum: float) -> NDArray:
+def gyroscopic_matrix(frame: RotorFrame, momentum: float) -> np.ndarray:
     """Return the antisymmetric gyroscopic matrix (dofs, dofs) of an angular momentum [kg m²/s]."""
     return -frame.rotation.T @ skew(momentum * frame.axis) @ frame.rotation
 
@@ -608,7 +612,9 @@ def head_spin_inertia(structure: TurbineStructure) -> float:
     return float(shaft @ structure.nacelle.inertia @ shaft)
 
 
-def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDerivatives) -> NDArray:
+def follower_stiffness(
+    shapes: TowerModes, frame: RotorFrame, rotor: RotorDerivatives
+) -> np.ndarray:
     """Return the stiffness (dofs, dofs) of mean thrust and torque that turn with the nacelle.
 
     As in a linearisation file, forces are in fixed axes and moments about the moving reference
@@ -640,7 +646,7 @@ def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDeriva
     return stiffness
 
 
-def _swing_work(force: NDArray, arm: NDArray, tilt: NDArray) -> NDArray:
+def _swing_work(force: np.ndarray, arm: np.ndarray, tilt: np.ndarray) -> np.ndarray:
     """Return W (modes, modes) in the second-order work qᵀ W q / 2 of a force on a rotating arm.
 
     The modal displacements q rotate the arm r (3,) by θ = tilt q. Its end moves by θ × (θ × r) / 2
@@ -701,7 +707,7 @@ def _with_rotor_loads(
     structure: TurbineStructure,
     modes: Sequence[str],
     rotor: RotorDerivatives,
-    deflection: NDArray,
+    deflection: np.ndarray,
     gradient_arm: float,
     collective: bool,
 ) -> TurbineMatrices:
@@ -760,7 +766,7 @@ def best_point(rotor: RotorPerformance, fine_pitch: float | None) -> tuple[float
     return float(ratio[i]), float(pitch[j])
 
 
-def _crossing(power: NDArray, pitch: NDArray, first: NDArray, level: float) -> NDArray:
+def _crossing(power: np.ndarray, pitch: np.ndarray, first: np.ndarray, level: float) -> np.ndarray:
     """Interpolate the pitch at which the power (winds, pitches) falls to a level.
 
     For each wind, that lies between the indices `first` - 1 and `first`.
@@ -772,7 +778,7 @@ def _crossing(power: NDArray, pitch: NDArray, first: NDArray, level: float) -> N
     return pitch[before] + fraction * (pitch[first] - pitch[before])
 
 
-def _require_in_table(what: str, value: float, grid: NDArray, scale: float, unit: str) -> None:
+def _require_in_table(what: str, value: float, grid: np.ndarray, scale: float, unit: str) -> None:
     """Raise ValueError for a value outside the range of the table.
 
     The message names the quantity as `what`, and shows its values times `scale` in the `unit`.

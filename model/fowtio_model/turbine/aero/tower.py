@@ -11,7 +11,6 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 from fowtio_model.turbine.structure.kinematics import upright_pose
@@ -26,19 +25,19 @@ _LARGEST_DEFICIT = 0.5  # of the wind speed in the tower shadow, as in AeroDyn
 class TowerDrag:
     """Diameter [m] and drag coefficient of a tower at ascending heights [m], all (nodes,)."""
 
-    height: NDArray
-    diameter: NDArray
-    coefficient: NDArray
+    height: np.ndarray
+    diameter: np.ndarray
+    coefficient: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, height=("n",), diameter=("n",), coefficient=("n",))
 
-    def at(self, height: NDArray) -> tuple[NDArray, NDArray]:
+    def at(self, height: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return diameter [m] and drag coefficient at heights above still water [m]."""
         diameter = np.interp(height, self.height, self.diameter)
         return diameter, np.interp(height, self.height, self.coefficient)
 
-    def areas(self, tower: Tower) -> NDArray:
+    def areas(self, tower: Tower) -> np.ndarray:
         """Return the drag areas (nodes,) of the elements of a tower [m²]."""
         step = tower.length / tower.nodes
         diameter, coefficient = self.at(tower.base_height + step * (np.arange(tower.nodes) + 0.5))
@@ -63,7 +62,9 @@ class TowerInfluence:
     potential: int = 1
     shadow: bool = False
 
-    def velocity(self, along: NDArray, across: NDArray, height: NDArray) -> tuple[NDArray, NDArray]:
+    def velocity(
+        self, along: np.ndarray, across: np.ndarray, height: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return the disturbance along and across the wind, as fractions of the wind speed.
 
         The points (...) lie `along` and `across` the wind from the tower axis, and at a `height`
@@ -97,8 +98,8 @@ class TowerInfluence:
 
 
 def cross_flow_drag(
-    factor: NDArray, wind: NDArray, axis: NDArray, variance: float = 0.0
-) -> tuple[NDArray, NDArray]:
+    factor: np.ndarray, wind: np.ndarray, axis: np.ndarray, variance: float = 0.0
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the drag (..., nodes, 3) of cylinders [N], and its slopes (..., nodes, 3, 3) [N s/m].
 
     The drag is factor √(|w|² + variance) w, where w is the part of the wind normal to the axis.

@@ -17,7 +17,6 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.turbine.aero.performance import RotorPerformance
 from fowtio_model.turbine.structure.turbine import TurbineMatrices
@@ -91,7 +90,7 @@ def linearise_thrust(
 
 
 def with_turbulent_thrust(
-    turbine: TurbineMatrices, thrust: TurbulentThrust, hub_row: NDArray
+    turbine: TurbineMatrices, thrust: TurbulentThrust, hub_row: np.ndarray
 ) -> TurbineMatrices:
     """Return a turbine whose wind forces and aerodynamic damping have the slope in turbulence.
 
@@ -116,7 +115,9 @@ def with_turbulent_thrust(
     )
 
 
-def _thrust(rotor: RotorPerformance, speeds: NDArray, rotor_speed: float, pitch: float) -> NDArray:
+def _thrust(
+    rotor: RotorPerformance, speeds: np.ndarray, rotor_speed: float, pitch: float
+) -> np.ndarray:
     """Return the thrust [N] at wind speeds [m/s].
 
     Outside the table's tip speed ratios the coefficient keeps its edge values.

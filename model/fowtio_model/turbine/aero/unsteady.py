@@ -15,7 +15,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze, unit_vector, wrapped
 from fowtio_model.describe import brief_repr
@@ -61,17 +60,17 @@ class UnsteadyAerofoils:
     """
 
     model: int
-    active: NDArray
-    slope: NDArray
-    zero_lift_angle: NDArray
-    zero_lift_drag: NDArray
-    wake_gains: NDArray
-    wake_rates: NDArray
-    pressure_lag: NDArray
-    separation_lag: NDArray
-    filter_cutoff: NDArray
-    cutout: NDArray
-    cutout_width: NDArray
+    active: np.ndarray
+    slope: np.ndarray
+    zero_lift_angle: np.ndarray
+    zero_lift_drag: np.ndarray
+    wake_gains: np.ndarray
+    wake_rates: np.ndarray
+    pressure_lag: np.ndarray
+    separation_lag: np.ndarray
+    filter_cutoff: np.ndarray
+    cutout: np.ndarray
+    cutout_width: np.ndarray
     sound_speed: float = 335.0
 
     __repr__ = brief_repr
@@ -88,12 +87,12 @@ class UnsteadyAerofoils:
         active.flags.writeable = False
         object.__setattr__(self, "active", active)
 
-    def share(self, attack: NDArray) -> NDArray:
+    def share(self, attack: np.ndarray) -> np.ndarray:
         """Return the model's weight against the polar at angles of attack (..., sections) [rad]."""
         below = (self.cutout - np.abs(attack)) / np.maximum(self.cutout_width, 1e-9)
         return self.active * np.sin(np.pi / 2 * np.clip(below, 0, 1)) ** 2
 
-    def impulsive_times(self, mach: NDArray) -> tuple[NDArray, NDArray]:
+    def impulsive_times(self, mach: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the time constants of the non-circulatory force at Mach numbers (..., sections).
 
         They are those of plunge and of pitch, over the time in which sound travels one chord:
@@ -107,11 +106,11 @@ class UnsteadyAerofoils:
 def unsteady_slopes(
     blade: BladeSections,
     unsteady: UnsteadyAerofoils,
-    attack: NDArray,
-    speed: NDArray,
-    omega: NDArray,
+    attack: np.ndarray,
+    speed: np.ndarray,
+    omega: np.ndarray,
     amplitude: float = TURBULENT_AMPLITUDE,
-) -> NDArray:
+) -> np.ndarray:
     """Return the frequency response of Cl and Cd to the angle of attack, minus its static value.
 
     Source: Damiani and Hayman (2019); Hansen et al. (2004); Branlard et al. (2022).
@@ -161,13 +160,15 @@ def unsteady_slopes(
     return unsteady.share(attack)[:, None] * response
 
 
-def _shed_wake(unsteady: UnsteadyAerofoils, s: NDArray) -> NDArray:
+def _shed_wake(unsteady: UnsteadyAerofoils, s: np.ndarray) -> np.ndarray:
     """Two-pole approximation of Theodorsen's function."""
     s = s[..., None]
     return 1 - np.sum(unsteady.wake_gains * s / (s + unsteady.wake_rates), axis=-1)
 
 
-def _hgm_filters(unsteady: UnsteadyAerofoils, s: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _hgm_filters(
+    unsteady: UnsteadyAerofoils, s: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the transfer functions (frequencies, sections) of the HGM models or of Øye's.
 
     They lead from the angle of attack to the effective angle, to the angle that sets the separation
@@ -181,8 +182,8 @@ def _hgm_filters(unsteady: UnsteadyAerofoils, s: NDArray) -> tuple[NDArray, NDAr
 
 
 def _beddoes_leishman_filters(
-    unsteady: UnsteadyAerofoils, s: NDArray, slope: NDArray, mach: NDArray
-) -> tuple[NDArray, NDArray, NDArray]:
+    unsteady: UnsteadyAerofoils, s: np.ndarray, slope: np.ndarray, mach: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the transfer functions (frequencies, sections) of the Beddoes-Leishman models.
 
     They lead from the angle of attack to the effective angle, to the angle that sets the separation
@@ -216,43 +217,45 @@ class StaticRelations:
 
     blade: BladeSections
     unsteady: UnsteadyAerofoils
-    slope: NDArray
+    slope: np.ndarray
 
-    def polar(self, angle: NDArray) -> tuple[NDArray, NDArray]:
+    def polar(self, angle: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Cl and Cd - Cd0."""
         lift, drag = polar_coefficients(self.blade, angle.T)
         return lift.T, (drag - self.unsteady.zero_lift_drag).T
 
-    def attached(self, angle: NDArray) -> NDArray:
+    def attached(self, angle: np.ndarray) -> np.ndarray:
         """Cl or Cn of fully attached flow."""
         return self.slope * (angle - self.unsteady.zero_lift_angle[:, None])
 
-    def static(self, angle: NDArray) -> tuple[NDArray, NDArray]:
+    def static(self, angle: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """The coefficient that the model interpolates (Cl or Cn), and the chordwise one."""
         lift, drag = self.polar(angle)
         normal, chordwise = _reflected(lift, drag, angle)
         return lift if self.unsteady.model in (HGM, OYE) else normal, chordwise
 
-    def suction(self, attack: NDArray, effective: NDArray) -> NDArray:
+    def suction(self, attack: np.ndarray, effective: np.ndarray) -> np.ndarray:
         """Chordwise coefficient of fully attached flow."""
         lever = attack if self.unsteady.model == GONZALEZ else np.tan(effective)
         return self.attached(effective) * lever
 
-    def separation(self, angle: NDArray) -> NDArray:
+    def separation(self, angle: np.ndarray) -> np.ndarray:
         """Separation points (2, sections, angles) of the static normal and chordwise force."""
         force, chordwise = self.static(angle)
         recovery = _ratio(chordwise, self.suction(angle, angle)) + _CHORDWISE_OFFSET
         recovery = np.abs(recovery).clip(0, 1 + _CHORDWISE_OFFSET)
         return np.stack([self._kirchhoff(force, self.attached(angle)), recovery**2])
 
-    def _kirchhoff(self, static: NDArray, attached: NDArray) -> NDArray:
+    def _kirchhoff(self, static: np.ndarray, attached: np.ndarray) -> np.ndarray:
         """The separation point that reduces the attached to the static coefficient."""
         root = np.sqrt(np.maximum(_ratio(static, attached), 0))
         # Kirchhoff's relation has a second branch in deep stall, which is singular and omitted.
         kirchhoff = 1.5 * root - 0.5 if self.unsteady.model == GONZALEZ else 2 * root - 1
         return kirchhoff.clip(0, 1) ** 2
 
-    def coefficients(self, attack: NDArray, effective: NDArray, points: NDArray) -> NDArray:
+    def coefficients(
+        self, attack: np.ndarray, effective: np.ndarray, points: np.ndarray
+    ) -> np.ndarray:
         """Return Cl and Cd - Cd0 (2, sections, angles) for given states of the lags.
 
         `attack` and `effective` are the angles without and with the lag of the shed wake [rad].
@@ -292,17 +295,21 @@ class StaticRelations:
         return np.stack([lift, drag * (1 + separation_drag) + (attack - effective) * force])
 
 
-def _reflected(first: NDArray, second: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
+def _reflected(
+    first: np.ndarray, second: np.ndarray, angle: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Normal and chordwise (forward) coefficient from lift and drag, and the reverse."""
     cos, sin = np.cos(angle), np.sin(angle)
     return first * cos + second * sin, first * sin - second * cos
 
 
-def _ratio(static: NDArray, attached: NDArray) -> NDArray:
+def _ratio(static: np.ndarray, attached: np.ndarray) -> np.ndarray:
     return np.divide(static, attached, out=np.ones_like(static), where=attached != 0)
 
 
-def _gains(sections: StaticRelations, attack: NDArray, amplitude: float) -> tuple[NDArray, NDArray]:
+def _gains(
+    sections: StaticRelations, attack: np.ndarray, amplitude: float
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the slopes of Cl and Cd due to the effective angle, and due to the separation points.
 
     Both (sections, 2) are per radian of an oscillation with an `amplitude` about the angles of

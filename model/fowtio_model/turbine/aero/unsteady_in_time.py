@@ -16,7 +16,6 @@ from functools import cache
 import numpy as np
 import scipy
 from numpy.lib.stride_tricks import sliding_window_view
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import compiled
 from fowtio_model.turbine.aero.blade_element import BladeSections, polar_coefficients
@@ -37,8 +36,12 @@ _REACH = 10  # instants on each side, from which a substep is interpolated
 
 
 def unsteady_coefficients(
-    blade: BladeSections, unsteady: UnsteadyAerofoils, attack: NDArray, speed: NDArray, step: float
-) -> NDArray:
+    blade: BladeSections,
+    unsteady: UnsteadyAerofoils,
+    attack: np.ndarray,
+    speed: np.ndarray,
+    step: float,
+) -> np.ndarray:
     """Return Cl and Cd (2, instants, sections) in a flow that was steady before the first instant.
 
     Source: Damiani and Hayman (2019); Hansen et al. (2004).
@@ -69,8 +72,8 @@ def unsteady_coefficients(
 
 
 def _hgm(
-    blade: BladeSections, unsteady: UnsteadyAerofoils, attack: NDArray, travel: NDArray
-) -> NDArray:
+    blade: BladeSections, unsteady: UnsteadyAerofoils, attack: np.ndarray, travel: np.ndarray
+) -> np.ndarray:
     """Return Cl and Cd - Cd0 (2, instants, sections) of the Hansen-Gaunaa-Madsen or the Øye model.
 
     The shed wake delays the angle of `attack` [rad] to the effective angle, and the pressure lags
@@ -94,10 +97,10 @@ def _hgm(
 def _beddoes_leishman(
     blade: BladeSections,
     unsteady: UnsteadyAerofoils,
-    attack: NDArray,
-    travel: NDArray,
-    mach: NDArray,
-) -> NDArray:
+    attack: np.ndarray,
+    travel: np.ndarray,
+    mach: np.ndarray,
+) -> np.ndarray:
     """Return Cl and Cd - Cd0 (2, instants, sections) of the Beddoes-Leishman models.
 
     See equations 1.7 to 1.36 of Damiani and Hayman. The angle of attack [rad], the time step
@@ -132,7 +135,7 @@ def _beddoes_leishman(
     return np.stack([lift + added_normal * np.cos(attack), drag + added_normal * np.sin(attack)])
 
 
-def _in_substeps(attack: NDArray, travel: NDArray) -> tuple[NDArray, NDArray]:
+def _in_substeps(attack: np.ndarray, travel: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Resample angle and travel to the substeps. Ten instants at each end are inaccurate."""
     padded = np.pad(attack - attack[0], ((_REACH, _REACH), (0, 0)), "edge")
     neighbours = sliding_window_view(padded, 2 * _REACH + 1, axis=0).mT
@@ -141,7 +144,7 @@ def _in_substeps(attack: NDArray, travel: NDArray) -> tuple[NDArray, NDArray]:
 
 
 @cache
-def _substep_weights() -> NDArray:
+def _substep_weights() -> np.ndarray:
     """Return the weights (substeps, neighbours) with which SciPy interpolates after an instant.
 
     A product of matrices applies them ten times faster than its polyphase filter.
@@ -151,8 +154,8 @@ def _substep_weights() -> NDArray:
 
 
 def _behind_shed_wake(
-    unsteady: UnsteadyAerofoils, angle: NDArray, travel: NDArray, stride: int = _SUBSTEPS
-) -> NDArray:
+    unsteady: UnsteadyAerofoils, angle: np.ndarray, travel: np.ndarray, stride: int = _SUBSTEPS
+) -> np.ndarray:
     """Return every `stride`th of angles (instants, sections) less the shed wake's downwash."""
     kept = slice(None, None, stride)
     effective = angle[kept].copy()
@@ -162,7 +165,7 @@ def _behind_shed_wake(
 
 
 @compiled
-def _lagged(values: NDArray, steps: NDArray) -> NDArray:
+def _lagged(values: np.ndarray, steps: np.ndarray) -> np.ndarray:
     """Return the response y (instants, sections) of the first-order lag T y' + y = values.
 
     `steps` holds h = Δt / T for each value u. From y[0] = u[0], the trapezoidal rule gives
@@ -180,7 +183,7 @@ def _lagged(values: NDArray, steps: NDArray) -> NDArray:
 
 
 @compiled
-def _separation_points(steady: NDArray, steps: NDArray, rising: NDArray) -> NDArray:
+def _separation_points(steady: np.ndarray, steps: np.ndarray, rising: np.ndarray) -> np.ndarray:
     """Return the separation points (2, instants, sections) that lag behind their `steady` values.
 
     The time constant is T_f0 / σ1, where the factor σ1 switches with the state of the flow. `steps`

@@ -8,7 +8,6 @@ Theory: docs/theory/turbine.md#blade-loads-in-time
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.trilinear import trilinear
 from fowtio_model.turbine.aero.blade_element import BladeElementRotor, induced_velocity
@@ -24,13 +23,13 @@ class WakeTable:
     The momentum balance of a blade pitch is solved when that pitch first occurs.
     """
 
-    def __init__(self, rotor: BladeElementRotor, from_shaft: NDArray) -> None:
+    def __init__(self, rotor: BladeElementRotor, from_shaft: np.ndarray) -> None:
         self.rotor = rotor
         self.from_shaft = from_shaft
         self._middle_speed_ratio = _MIDDLE_RATIO * from_shaft / from_shaft[-1]  # tangential / axial
-        self._solved: dict[int, NDArray] = {}
+        self._solved: dict[int, np.ndarray] = {}
 
-    def _at_pitch(self, steps: int) -> NDArray:
+    def _at_pitch(self, steps: int) -> np.ndarray:
         """Return the induced over the undisturbed velocity (directions, sections, 2).
 
         The blade pitch is `steps` times `_PITCH_STEP`. The direction runs from 0 for tangential
@@ -47,7 +46,9 @@ class WakeTable:
             self._solved[steps] = induced / flow[..., :2]
         return self._solved[steps]
 
-    def induced_velocity(self, axial: NDArray, tangential: NDArray, attitude: NDArray) -> NDArray:
+    def induced_velocity(
+        self, axial: np.ndarray, tangential: np.ndarray, attitude: np.ndarray
+    ) -> np.ndarray:
         """Interpolate the induced velocity (instants, sections, 2) of an equilibrium wake [m/s].
 
         The arguments (instants, sections) are the velocities without a wake [m/s], and the angle of

@@ -20,7 +20,6 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import stacked
 from fowtio_model.conventions import unit_vector
@@ -79,8 +78,8 @@ class Airflow:
 class SkewedWake(NamedTuple):
     """The ratio of the wake's angle to that of the wind, and K / R [1/m]; both are (elements,)."""
 
-    angle_ratio: NDArray
-    gain: NDArray
+    angle_ratio: np.ndarray
+    gain: np.ndarray
 
 
 class BladeElementsInPose:
@@ -119,13 +118,13 @@ class BladeElementsInPose:
         self.shaft = pose.shaft[:, None, None, :, 0]  # unit vector (poses, 1, 1, 3) along the shaft
 
     @cached_property
-    def attitude(self) -> NDArray:
+    def attitude(self) -> np.ndarray:
         """The angles (poses, azimuths, elements) from the plane of rotation to the chord [rad]."""
         cos, sin = self._chord
         return np.arctan2(sin, cos) + self.air.aerodynamics.blade.twist
 
     @cached_property
-    def relative(self) -> NDArray:
+    def relative(self) -> np.ndarray:
         """The mean wind (poses, azimuths, elements, 3) relative to the rotating blade [m/s]."""
         position = self.points.position
         relative = self.air.wind.velocity(position)
@@ -134,12 +133,12 @@ class BladeElementsInPose:
         return relative
 
     @cached_property
-    def radial(self) -> NDArray:
+    def radial(self) -> np.ndarray:
         """The vectors (poses, azimuths, elements, 3) from the shaft to the elements [m]."""
         arm = self.points.position - self.pose.apex[:, None, None]
         return arm - arm @ (self.shaft.mT @ self.shaft)
 
-    def flow(self, relative: NDArray, wake: SkewedWake | None = None) -> NDArray:
+    def flow(self, relative: np.ndarray, wake: SkewedWake | None = None) -> np.ndarray:
         """Return the flow (poses, azimuths, elements, 4) in a relative wind (..., 3) [m/s].
 
         Its components are `AXIAL` and `TANGENTIAL` [m/s], `ATTITUDE` [rad] and `SKEW`. The last is
@@ -152,7 +151,7 @@ class BladeElementsInPose:
         flow[..., SKEW] = 0.0 if wake is None else self._induction_increase(relative, wake)
         return flow
 
-    def _induction_increase(self, relative: NDArray, wake: SkewedWake) -> NDArray:
+    def _induction_increase(self, relative: np.ndarray, wake: SkewedWake) -> np.ndarray:
         """Return K (r / R) tan(χ / 2) cos ψ of Pitt and Peters (1981) at each element.
 
         χ is the angle of the wake to the shaft, and ψ the azimuth from the disk's downwind edge.
@@ -169,7 +168,7 @@ class BladeElementsInPose:
         downwind = (self.points.position @ direction - apex @ direction)[..., 0]
         return wake.gain * np.tan(wake_angle / 2) * downwind
 
-    def loads(self, force: NDArray) -> NDArray:
+    def loads(self, force: np.ndarray) -> np.ndarray:
         """Return the loads (poses, azimuths, rows) of forces (..., elements, 2) along the axes."""
         return self.points.loads(np.einsum("...i,...ij->...j", force, self.axes))
 
@@ -192,12 +191,12 @@ class AerodynamicLoads:
         return self.air.aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
 
     @cached_property
-    def _delayed(self) -> NDArray:
+    def _delayed(self) -> np.ndarray:
         """Whether the wake is delayed (elements, 1). That of the `ends` never is."""
         return ~self.blades.ends[:, None] & (self.air.inflow is not None)
 
     @cached_property
-    def _gust_matrix(self) -> NDArray:
+    def _gust_matrix(self) -> np.ndarray:
         """The matrices (azimuths, elements, 2, 2) that turn standard normal pairs into gusts [m/s].
 
         A gust is the turbulent part of the axial and the tangential velocity at a blade element,
@@ -214,7 +213,7 @@ class AerodynamicLoads:
         return np.linalg.cholesky(covariance + least_variance[..., None, None] * np.eye(2))
 
     @cached_property
-    def _wake(self) -> tuple[NDArray, NDArray]:
+    def _wake(self) -> tuple[np.ndarray, np.ndarray]:
         """The induced velocity (azimuths, elements, 2) of the equilibrium wake, and its slopes.
 
         The velocity [m/s] is the expected value in the axial turbulence. The slopes (..., 2, 4) are
@@ -239,7 +238,7 @@ class AerodynamicLoads:
         mean = (4 * centre + raised[AXIAL] + lowered[AXIAL]) / 6  # the Gauss-Hermite weights
         return mean, np.pad(slopes, [(0, 0)] * 3 + [(0, 1)])
 
-    def _difference_steps(self, flow: NDArray) -> NDArray:
+    def _difference_steps(self, flow: np.ndarray) -> np.ndarray:
         """Return the steps of central differences about a flow, both (azimuths, elements, 3).
 
         The components are the axial and tangential velocity [m/s] and the chord angle [rad]. The
@@ -253,7 +252,7 @@ class AerodynamicLoads:
         return np.stack([axial_step, tangential_step, attitude_step], axis=-1) + 1e-9
 
     @cached_property
-    def _induction(self) -> NDArray:
+    def _induction(self) -> np.ndarray:
         """Mean axial induction (elements,) [-]."""
         axial = self.elements.flow(self.elements.relative)[0, ..., 0].mean(axis=0)
         return -self._wake[0][..., 0].mean(axis=0) / np.maximum(axial, 1e-6)
@@ -290,17 +289,17 @@ class AerodynamicLoads:
         return SkewedWake(angle_ratio=1 + 0.6 * self._induction, gain=factor * ~self.blades.ends)
 
     @cached_property
-    def flow(self) -> NDArray:
+    def flow(self) -> np.ndarray:
         """The mean flow (azimuths, elements, 4) without the wake."""
         return self.elements.flow(self.elements.relative, self.skew)[0]
 
-    def flow_change(self, wind: NDArray) -> NDArray:
+    def flow_change(self, wind: np.ndarray) -> np.ndarray:
         """Return the flow (winds, azimuths, elements, 4) per unit of relative winds (..., 3)."""
         changed = self.elements.flow(self.elements.relative + _STEP * wind, self.skew)
         return (changed - self.flow) / _STEP
 
     @cached_property
-    def _forces(self) -> tuple[NDArray, NDArray, NDArray]:
+    def _forces(self) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """The forces on the elements, statistically linearised in a frozen wake.
 
         Returns
@@ -329,7 +328,7 @@ class AerodynamicLoads:
         slopes = np.concatenate([d_wind, np.stack([d_attitude, d_skew], axis=-1)], axis=-1)
         return mean, slopes, inflow
 
-    def _linearised_in_gusts(self, inflow: NDArray) -> tuple[NDArray, NDArray]:
+    def _linearised_in_gusts(self, inflow: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the expected force (..., 2) [N] in the turbulence, and its slopes (..., 2, 2).
 
         The axial and tangential gusts about the `inflow` (azimuths, elements, 2) are L z, where z
@@ -348,7 +347,7 @@ class AerodynamicLoads:
         return mean, covariance @ np.linalg.inv(self._gust_matrix)
 
     @cached_property
-    def slopes(self) -> NDArray:
+    def slopes(self) -> np.ndarray:
         """Forces per unit of the flow (azimuths, elements, 2, 4) in the constant matrices."""
         _, frozen, _ = self._forces
         _, wake_slopes = self._wake
@@ -360,7 +359,7 @@ class AerodynamicLoads:
         """Whether the forces depend on frequency."""
         return self.air.operating and bool(self.air.inflow or self.air.aerodynamics.unsteady)
 
-    def wake_response(self, omega: NDArray) -> NDArray:
+    def wake_response(self, omega: np.ndarray) -> np.ndarray:
         """Return the induced velocity (frequencies, elements, 1) over that in equilibrium."""
         assert self.air.inflow is not None
         radius = self.blades.blade.radius
@@ -368,7 +367,7 @@ class AerodynamicLoads:
         response = self.air.inflow.response(omega, radius, self._induction.mean(), axial)
         return np.where(self._delayed, response[..., None], 1.0)
 
-    def element_lag(self, omega: NDArray) -> NDArray:
+    def element_lag(self, omega: np.ndarray) -> np.ndarray:
         """Return what dynamic inflow and unsteady aerofoils add to the `slopes` of the forces.
 
         The result (frequencies, elements, 2, 4) holds for the mean flow over the azimuth, at
@@ -399,7 +398,7 @@ class AerodynamicLoads:
         attack_with_wake = attack_per_flow[:, None] @ (np.eye(4) + induced)
         return inflow_lag + force_per_attack[..., None] * attack_with_wake
 
-    def _aerofoil_lag(self, inflow: NDArray, omega: NDArray) -> tuple[NDArray, NDArray]:
+    def _aerofoil_lag(self, inflow: np.ndarray, omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Linearise the unsteady aerofoils about an axial and tangential inflow (elements, 2).
 
         Returns
@@ -428,7 +427,7 @@ class AerodynamicLoads:
         return force_per_attack, np.hstack([per_velocity, per_attitude_and_skew])
 
     @cached_property
-    def unit_loads(self) -> NDArray:
+    def unit_loads(self) -> np.ndarray:
         """The generalised loads (azimuths, elements, rows, 2) per unit force on each element."""
         azimuths, elements = self.flow.shape[:2]
         cases = 2 * elements  # one for each component of each force
@@ -437,11 +436,11 @@ class AerodynamicLoads:
         return loads.reshape(elements, 2, azimuths, -1).transpose(2, 0, 3, 1)
 
     @cached_property
-    def sensitivity(self) -> NDArray:
+    def sensitivity(self) -> np.ndarray:
         """The loads (azimuths, elements, rows, 4) per unit of the flow at each element."""
         return self.unit_loads @ self.slopes
 
-    def loads_of(self, flow: NDArray) -> NDArray:
+    def loads_of(self, flow: np.ndarray) -> np.ndarray:
         """Return the mean loads (cases, rows) of flow changes (cases, azimuths, elements, 4)."""
         return np.tensordot(flow, self.sensitivity, ((1, 2, 3), (0, 1, 3))) / flow.shape[1]
 
@@ -450,7 +449,7 @@ class AerodynamicLoads:
         return BladeElementsInPose(self.state, self.air, self.state.perturbed_poses)
 
     @cached_property
-    def flow_by_motion(self) -> tuple[NDArray, NDArray]:
+    def flow_by_motion(self) -> tuple[np.ndarray, np.ndarray]:
         """The flow (columns, azimuths, elements, 4) per unit of each coordinate and its rate."""
         state = self.state
         varied = self._perturbed_elements
@@ -458,7 +457,7 @@ class AerodynamicLoads:
         return d_position, self.flow_change(-state.central_difference(varied.points.position))
 
     @property
-    def displaced_mean_forces(self) -> NDArray:
+    def displaced_mean_forces(self) -> np.ndarray:
         """The loads (free coordinates, azimuths, rows) of the mean forces per unit displacement."""
         mean_forces, _, _ = self._forces
         return self.state.central_difference(self._perturbed_elements.loads(mean_forces[None]))
@@ -482,7 +481,7 @@ class AerodynamicLoads:
             stiffness=-state.padded_with_locked(geometric + self.loads_of(d_position)),
         )
 
-    def refined(self, values: NDArray) -> NDArray:
+    def refined(self, values: np.ndarray) -> np.ndarray:
         """Interpolate values (azimuths, ...) to `FINE` times as many azimuths.
 
         The interpolation is trigonometric. The values of a locked rotor stay as they are.
@@ -495,7 +494,7 @@ class AerodynamicLoads:
         return np.tensordot(matrix, values, 1)
 
     @cached_property
-    def periodic(self) -> NDArray:
+    def periodic(self) -> np.ndarray:
         """The generalised loads (refined azimuths, rows) of a blade over a revolution in mean wind.
 
         They include the tower influence, dynamic inflow and unsteady aerofoils. `refined`
@@ -518,7 +517,7 @@ class AerodynamicLoads:
         interpolation = self.refined(np.eye(len(self.unit_loads)))
         return (interpolation[..., None] * loads).sum(axis=1)
 
-    def _tower_influence(self) -> NDArray:
+    def _tower_influence(self) -> np.ndarray:
         """Return the change of the flow (refined azimuths, elements, 4) due to the tower.
 
         The tower changes the axial and the tangential velocity. The other two components of the
@@ -557,7 +556,7 @@ class AerodynamicLoads:
         air = self.air
         return WindDrag(self.state, air.aerodynamics, air.wind, air.density, air.turbulence)
 
-    def wind_patterns(self, position: NDArray) -> NDArray:
+    def wind_patterns(self, position: np.ndarray) -> np.ndarray:
         """Return the wind (4, ..., 3) at positions (..., 3) per unit of the four wind inputs.
 
         These are the longitudinal and the lateral wind speed, and the vertical and the lateral
@@ -569,13 +568,13 @@ class AerodynamicLoads:
         return np.stack(np.broadcast_arrays(*patterns))
 
     @cached_property
-    def wind_loads(self) -> tuple[NDArray, NDArray]:
+    def wind_loads(self) -> tuple[np.ndarray, np.ndarray]:
         """The loads (rows, 4) per unit of the `wind_patterns`, on the blades and of the `drag`."""
         blades = self.flow_change(self.wind_patterns(self.elements.points.position[0]))
         at_points = self.wind_patterns(self.drag.points(self.state.pose)[0])
         return self.loads_of(blades).T, np.einsum("npi,kni->pk", self.drag.sensitivity, at_points)
 
 
-def _quarter_turn(vector: NDArray) -> NDArray:
+def _quarter_turn(vector: np.ndarray) -> np.ndarray:
     """Return the change of vectors (..., 2) per radian of inflow angle."""
     return vector[..., ::-1] * [1.0, -1.0]

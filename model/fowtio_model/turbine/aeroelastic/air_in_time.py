@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.conventions import in_single_precision, wrapped
@@ -51,7 +50,7 @@ class AirInTime:
     def __init__(
         self,
         turbine: AeroelasticTurbine,
-        turbulence: Callable[[NDArray, NDArray], NDArray],
+        turbulence: Callable[[np.ndarray, np.ndarray], np.ndarray],
         map_blocks: MapBlocks = map,
         allocate: Allocate = np.empty,
     ) -> None:
@@ -74,7 +73,9 @@ class AirInTime:
         from_shaft = np.linalg.norm(self.mean.elements.radial[0], axis=-1).mean(axis=0)
         self.wake = WakeTable(self.mean.blades, np.maximum(from_shaft, 1e-6))
 
-    def generalised_loads(self, time: NDArray, coordinates: NDArray, rates: NDArray) -> NDArray:
+    def generalised_loads(
+        self, time: np.ndarray, coordinates: np.ndarray, rates: np.ndarray
+    ) -> np.ndarray:
         """Return the generalised loads (instants, rows) of the air on blades and tower.
 
         `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. For
@@ -88,7 +89,7 @@ class AirInTime:
             pose = Pose(self.state.kinematics, coordinates[block])
             return BladeElementsInPose(self.state, self.air, pose)
 
-        def instantaneous_loads(block: slice) -> NDArray:
+        def instantaneous_loads(block: slice) -> np.ndarray:
             elements = elements_of(block)
             flow, drag = self._flow_and_drag(time, block, elements, rates)
             return self._total_loads(elements, self._rotor_forces(flow, step), drag)
@@ -107,7 +108,7 @@ class AirInTime:
             point_count = self.mean.drag.points(self.state.pose).shape[1] + shape[1] * shape[2]
             self._kept_wind = self._allocate((len(time), point_count, 3), np.float32)
 
-        def fill_flow(block: slice) -> NDArray:
+        def fill_flow(block: slice) -> np.ndarray:
             flow[block], drag = self._flow_and_drag(time, block, elements_of(block), rates)
             return drag
 
@@ -117,7 +118,7 @@ class AirInTime:
         for blade_flow in flow.swapaxes(0, 1):
             blade_flow[..., VELOCITY] += self._induced_velocity(blade_flow, step)
 
-        def loads(block: slice) -> NDArray:
+        def loads(block: slice) -> np.ndarray:
             # The aerofoils have a short memory, for which the blocks overlap.
             lead_in = min(block.start, _LEAD_IN)
             force = self._rotor_forces(flow[block.start - lead_in : block.stop + _LEAD_OUT], step)
@@ -132,13 +133,13 @@ class AirInTime:
     def _samples_wind(self) -> bool:
         return self._evaluations <= _SAMPLINGS
 
-    def _rotor_forces(self, flow: NDArray, step: float) -> NDArray:
+    def _rotor_forces(self, flow: np.ndarray, step: float) -> np.ndarray:
         """Return the `_forces` of all blades, in a flow (instants, blades, elements, 4)."""
         return np.stack([self._forces(of_blade, step) for of_blade in flow.swapaxes(0, 1)], axis=1)
 
     def _flow_and_drag(
-        self, time: NDArray, block: slice, elements: BladeElementsInPose, rates: NDArray
-    ) -> tuple[NDArray, NDArray]:
+        self, time: np.ndarray, block: slice, elements: BladeElementsInPose, rates: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return the flow at the blades without the wake, and the drag of tower and nacelle.
 
         The `elements` are those in a `block` of the times and of the `rates` of their coordinates.
@@ -166,15 +167,15 @@ class AirInTime:
         flow = elements.flow(at_points.reshape(points.shape) - of_points, wake)
         return flow.astype(np.float32), body.in_wind(pose, at_nodes - of_nodes)
 
-    def _wind_at(self, time: NDArray, points: NDArray) -> NDArray:
+    def _wind_at(self, time: np.ndarray, points: np.ndarray) -> np.ndarray:
         """Return the turbulent wind [m/s] at points (instants, ..., 3), in global axes."""
         wind = self.air.wind
         gusts = np.tensordot(self.turbulence(time, points), wind.axes, (-1, 1))
         return wind.velocity(points) + gusts
 
     def _tower_influence(
-        self, pose: Pose, points: NDArray, nodes: NDArray, across: NDArray
-    ) -> NDArray:
+        self, pose: Pose, points: np.ndarray, nodes: np.ndarray, across: np.ndarray
+    ) -> np.ndarray:
         """Return the tower's disturbance of the wind [m/s] at the points of the blades.
 
         Points and result are (instants, blades, elements, 3). `nodes` and `across`
@@ -211,7 +212,7 @@ class AirInTime:
         disturbance.reshape(-1, 3)[beside] = (u * wind + v * aside).T
         return disturbance
 
-    def _induced_velocity(self, flow: NDArray, step: float) -> NDArray:
+    def _induced_velocity(self, flow: np.ndarray, step: float) -> np.ndarray:
         """Return the induced velocity (instants, elements, 2) [m/s] in a blade's periodic flow.
 
         `flow` (instants, elements, 4) has the time `step` [s]. It holds the axial and tangential
@@ -232,7 +233,7 @@ class AirInTime:
         induced[..., AXIAL] *= 1 + skew
         return induced
 
-    def _forces(self, flow: NDArray, step: float) -> NDArray:
+    def _forces(self, flow: np.ndarray, step: float) -> np.ndarray:
         """Return the axial and tangential forces (instants, elements, 2) [N] on one blade.
 
         `flow` (instants, elements, 4) includes the induced velocity, and has the time `step` [s].
@@ -248,7 +249,9 @@ class AirInTime:
         per_length = lift_and_drag(blade, axial, tangential, lift, drag, float(self.air.density))
         return per_length * blade.length[:, None]
 
-    def _total_loads(self, elements: BladeElementsInPose, force: NDArray, drag: NDArray) -> NDArray:
+    def _total_loads(
+        self, elements: BladeElementsInPose, force: np.ndarray, drag: np.ndarray
+    ) -> np.ndarray:
         """Return the generalised loads (instants, rows) of the blades' forces and the drag."""
         # The loads at each azimuth count all blades, so their mean is that of the rotor.
         return self.mean.drag.loads(elements.pose, drag) + elements.loads(force).mean(axis=1)

@@ -11,21 +11,20 @@ Theory: docs/theory/methods.md#individual-blade-pitch
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.turbine.aeroelastic.aerodynamics import AerodynamicLoads
 from fowtio_model.turbine.structure.kinematics import PITCH, THRUST_ROW, TORQUE_ROW
 from fowtio_model.turbine.structure.loads import MeanState, blade_weight
 
 
-def cyclic_flow(air: AerodynamicLoads) -> NDArray:
+def cyclic_flow(air: AerodynamicLoads) -> np.ndarray:
     """Return the change of the flow (azimuths, elements, 4, 2) at the blade elements."""
     per_coordinate, _ = air.flow_by_motion
     per_pitch = _of_pitch(air.state, per_coordinate)
     return per_pitch[..., None] * _cosine_and_sine(air.state)[:, None, None]
 
 
-def cyclic_loads(air: AerodynamicLoads) -> NDArray:
+def cyclic_loads(air: AerodynamicLoads) -> np.ndarray:
     """Return the generalised loads (rows, 2), without dynamic inflow and unsteady aerofoils."""
     state = air.state
     of_flow = air.loads_of(np.moveaxis(cyclic_flow(air), -1, 0)).T
@@ -38,7 +37,7 @@ def cyclic_loads(air: AerodynamicLoads) -> NDArray:
     return of_flow + of_turning + _tip_deflections(state)
 
 
-def _tip_deflections(state: MeanState) -> NDArray:
+def _tip_deflections(state: MeanState) -> np.ndarray:
     """Return the rows (rows, 2) of the tip deflections, whose axes do not pitch with the blade."""
     per_coordinate = state.central_difference(state.perturbed_poses.tip_deflections())
     rows = state.kinematics.blade_rows
@@ -52,11 +51,11 @@ def _tip_deflections(state: MeanState) -> NDArray:
     return deflections
 
 
-def _of_pitch(state: MeanState, derivatives: NDArray) -> NDArray:
+def _of_pitch(state: MeanState, derivatives: np.ndarray) -> np.ndarray:
     """Return the derivative by the blade pitch, among those (free coordinates, ...) of a state."""
     return derivatives[state.free_coordinates.index(PITCH)]
 
 
-def _cosine_and_sine(state: MeanState) -> NDArray:
+def _cosine_and_sine(state: MeanState) -> np.ndarray:
     """Return cos ψ and sin ψ (azimuths, 2)."""
     return state.pose.mbc[0, :, 1:]

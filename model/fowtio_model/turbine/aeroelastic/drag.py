@@ -12,7 +12,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import point_motion
 from fowtio_model.environment.wind import COMPONENT_RATIOS, MeanWind
@@ -43,13 +42,13 @@ class WindDrag:
     turbulence: float
 
     @property
-    def heights(self) -> NDArray:
+    def heights(self) -> np.ndarray:
         """Heights of the tower's drag nodes [m]; without drag, those of base and top."""
         drag = self.aerodynamics.tower
         return self.state.kinematics.heights[:2] if drag is None else drag.height
 
     @cached_property
-    def _factor(self) -> NDArray:
+    def _factor(self) -> np.ndarray:
         """½ ρ D Cd (drag nodes,) [kg/m²]."""
         drag = self.aerodynamics.tower
         if drag is None:
@@ -57,21 +56,21 @@ class WindDrag:
         return self.density / 2 * drag.diameter * drag.coefficient
 
     @cached_property
-    def _node_weights(self) -> NDArray:
+    def _node_weights(self) -> np.ndarray:
         """They interpolate the drag nodes from the base, the structural nodes and the top."""
         tower = self.state.kinematics.structure.tower
         levels = np.r_[tower.base_height, self.state.kinematics.modes.height, tower.top_height]
         return interpolate(self.heights, levels, np.eye(len(levels)))
 
     @cached_property
-    def _lengths(self) -> NDArray:
+    def _lengths(self) -> np.ndarray:
         """They turn drag per length into forces (structural nodes, drag nodes) [m]."""
         tower = self.state.kinematics.structure.tower
         unit = np.eye(len(self.heights))
         weights = interpolate(self.state.kinematics.modes.height, self.heights, unit)
         return weights * tower.length / tower.nodes
 
-    def points(self, pose: Pose) -> NDArray:
+    def points(self, pose: Pose) -> np.ndarray:
         """Return the positions (poses, points, 3) at which the drag is evaluated [m]."""
         axis = np.concatenate([pose.base[:, None], pose.tower, pose.top[:, None]], axis=1)
         nodes = self._node_weights @ axis
@@ -79,13 +78,13 @@ class WindDrag:
             return nodes
         return np.concatenate([nodes, pose.on_nacelle(nacelle.centre)[:, None]], axis=1)
 
-    def across_tower(self, pose: Pose, wind: NDArray) -> NDArray:
+    def across_tower(self, pose: Pose, wind: np.ndarray) -> np.ndarray:
         """Return the part (poses, drag nodes, 3) of a wind at the points normal to the tower."""
         up = pose.platform[..., 2:]  # the z axis of the platform, as a column
         at_nodes = wind[:, : len(self.heights)]
         return at_nodes - at_nodes @ up * up.mT
 
-    def in_wind(self, pose: Pose, wind: NDArray) -> NDArray:
+    def in_wind(self, pose: Pose, wind: np.ndarray) -> np.ndarray:
         """Return the drag (poses, points, 3) in a relative wind at the points [m/s]."""
         across = self.across_tower(pose, wind)
         drag = (self._factor * np.linalg.norm(across, axis=-1))[..., None] * across
@@ -94,7 +93,7 @@ class WindDrag:
         on_nacelle = nacelle.force(wind[:, -1:] @ pose.nacelle, self.density)
         return np.concatenate([drag, on_nacelle @ pose.nacelle.mT], axis=1)
 
-    def _in_turbulence(self, pose: Pose) -> tuple[NDArray, NDArray]:
+    def _in_turbulence(self, pose: Pose) -> tuple[np.ndarray, np.ndarray]:
         """Return the expected drag (poses, points, 3), and its slopes (..., 3, 3) by the wind."""
         wind = self.wind.velocity(self.points(pose))
         variance = self.turbulence**2 * (2 + COMPONENT_RATIOS[1] ** 2)
@@ -111,7 +110,7 @@ class WindDrag:
         drag = np.concatenate([drag, force @ pose.nacelle.mT], axis=1)
         return drag, np.concatenate([slopes, axes @ slope @ axes.mT], axis=1)
 
-    def loads(self, pose: Pose, drag: NDArray) -> NDArray:
+    def loads(self, pose: Pose, drag: np.ndarray) -> np.ndarray:
         """Return the loads (poses, rows) of a drag (poses, points, 3)."""
         loads = pose.tower_loads(self._lengths @ drag[:, : len(self.heights)])
         if (nacelle := self.aerodynamics.nacelle) is None:
@@ -119,7 +118,7 @@ class WindDrag:
         return loads + pose.nacelle_loads(pose.on_nacelle(nacelle.centre), drag[:, -1])
 
     @cached_property
-    def sensitivity(self) -> NDArray:
+    def sensitivity(self) -> np.ndarray:
         """The loads (points, rows, 3) per unit of the wind at each point."""
         pose = self.state.pose
         unit_loads = np.tensordot(self._lengths, pose.tower_rows[0], (0, 0))

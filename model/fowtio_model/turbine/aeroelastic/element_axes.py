@@ -6,14 +6,18 @@ Source: AeroDyn v15 manual, for the frame of an element without sweep, pitch and
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import unmanaged
 
 
 @unmanaged
 def orient_elements(
-    coned: NDArray, pitch: NDArray, slope: NDArray, curve: NDArray, axes: NDArray, chord: NDArray
+    coned: np.ndarray,
+    pitch: np.ndarray,
+    slope: np.ndarray,
+    curve: np.ndarray,
+    axes: np.ndarray,
+    chord: np.ndarray,
 ) -> None:
     """Fill the `axes` of the flow, and the direction of the untwisted `chord`, of each element.
 

@@ -13,7 +13,6 @@ from collections.abc import Sequence
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.motion import as_real
 from fowtio_model.turbine.aeroelastic.aerodynamics import VELOCITY, AerodynamicLoads
@@ -46,7 +45,7 @@ class Lag:
         The sums per unit of the wind inputs.
     """
 
-    def __init__(self, loads: AerodynamicLoads, columns: NDArray, rates: NDArray) -> None:
+    def __init__(self, loads: AerodynamicLoads, columns: np.ndarray, rates: np.ndarray) -> None:
         """Tabulate the lag loads of motion and wind over the frequency in the rotating frame.
 
         Lag loads are those of dynamic inflow and unsteady aerofoils. For the DOFs y, ElastoDyn's
@@ -78,7 +77,7 @@ class Lag:
         self._motion_table = table[..., :motions].copy()
         self._wind_table = table[..., motions:].copy()
 
-    def _at(self, omega: NDArray, table: NDArray) -> NDArray:
+    def _at(self, omega: np.ndarray, table: np.ndarray) -> np.ndarray:
         """Interpolate a table of lag loads to the frequencies omega [rad/s] of the fixed frame.
 
         A blade that turns at the speed Ω feels an input of the frequency ω at ω (collective part),
@@ -106,7 +105,7 @@ class Lag:
         loads = (weights @ as_real(table.reshape(len(table), -1))).view(table.dtype)
         return loads.reshape(len(omega), *table.shape[1:])
 
-    def motion_loads(self, omega: NDArray) -> NDArray:
+    def motion_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag loads (frequencies, rows, dofs) per unit motion at omega [rad/s]."""
         position, velocity = np.split(self._at(omega, self._motion_table), 2, axis=-1)
         loads = 1j * omega[:, None, None] * velocity
@@ -114,13 +113,15 @@ class Lag:
         return loads
 
     def wind_loads(
-        self, omega: NDArray, sums: NDArray, rows: Sequence[int] | slice = slice(None)
-    ) -> NDArray:
+        self, omega: np.ndarray, sums: np.ndarray, rows: Sequence[int] | slice = slice(None)
+    ) -> np.ndarray:
         """Return the lag loads (frequencies, rows, winds) of weighted sums (..., sums, winds)."""
         per_sum = self._at(omega, np.ascontiguousarray(self._wind_table[:, rows]))
         return np.matmul(per_sum, sums, dtype=complex)  # the table has single precision
 
-    def flow_loads(self, omega: NDArray, loads: AerodynamicLoads, flow: NDArray) -> NDArray:
+    def flow_loads(
+        self, omega: np.ndarray, loads: AerodynamicLoads, flow: np.ndarray
+    ) -> np.ndarray:
         """Return the lag loads (frequencies, rows, inputs) of further inputs at omega [rad/s].
 
         `flow` (azimuths, elements, 4, inputs) is the change of the flow per unit of each.
@@ -128,7 +129,7 @@ class Lag:
         return self._at(omega, _tabulated(loads, loads.element_lag(self.speed * _RATIOS), flow))
 
 
-def _tabulated(loads: AerodynamicLoads, element_lag: NDArray, flow: NDArray) -> NDArray:
+def _tabulated(loads: AerodynamicLoads, element_lag: np.ndarray, flow: np.ndarray) -> np.ndarray:
     """Return the table (3 × ratios, rows, inputs) of the `_harmonic_loads` that `Lag` reads."""
     # An input at ω reaches a blade at ω (order 0), ω + Ω (order 1) and ω - Ω (order -1). The
     # last part is the conjugate of order 1 at Ω - ω, which is where `_at` reads it.
@@ -138,8 +139,8 @@ def _tabulated(loads: AerodynamicLoads, element_lag: NDArray, flow: NDArray) -> 
 
 
 def _harmonic_loads(
-    loads: AerodynamicLoads, element_lag: NDArray, flow: NDArray, order: int
-) -> NDArray:
+    loads: AerodynamicLoads, element_lag: np.ndarray, flow: np.ndarray, order: int
+) -> np.ndarray:
     """Return the generalised loads (frequencies, rows, inputs) of one harmonic of the flow.
 
     The harmonic is the part of the `flow` (azimuths, elements, 4, inputs) that varies as
@@ -154,7 +155,7 @@ def _harmonic_loads(
     return per_force.reshape(len(per_force), -1) @ forces.reshape(len(forces), -1, flow.shape[-1])
 
 
-def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray, NDArray]:
+def _wind_shapes(loads: AerodynamicLoads, element_lag: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the distributions of the wind over the rotor that cause most of the lag loads.
 
     Lag loads are what dynamic inflow and unsteady aerofoils add to the quasi-steady loads.
@@ -194,7 +195,7 @@ def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray
     return weights, np.pad(winds, [(0, 0), (0, 0), (0, 2), (0, 0)])  # without attitude and skew
 
 
-def _relative_lag_loads(loads: AerodynamicLoads, element_lag: NDArray) -> NDArray:
+def _relative_lag_loads(loads: AerodynamicLoads, element_lag: np.ndarray) -> np.ndarray:
     """Return the lag loads per unit axial and tangential flow, over the size of the steady loads.
 
     `element_lag` (frequencies, elements, 2, 4) holds the unsteady part of the forces per unit flow.

@@ -9,7 +9,6 @@ from dataclasses import replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import euler_angles
 from fowtio_model.dynamics.dofs import reindex
@@ -85,14 +84,14 @@ class LargeRotations(Force, NonlinearForce):
         accelerated = self._mass_loads(state.pose, unit_accelerations)
         self.d_acceleration = state.padded_with_locked(accelerated - self.steady)
 
-    def _points(self, pose: Pose) -> list[NDArray]:
+    def _points(self, pose: Pose) -> list[np.ndarray]:
         """Return the positions of platform, tower, nacelle, hub and blade masses, and the IMU."""
         structure = pose.kinematics.structure
         platform = pose.origin[:, None] + self.platform_points @ pose.platform.swapaxes(1, 2)
         nacelle, sensor = map(pose.on_nacelle, (structure.nacelle.centre, structure.accelerometer))
         return [platform, pose.tower, nacelle, pose.hub, pose.blade.position, sensor]
 
-    def _mass_loads(self, pose: Pose, accelerations: list[NDArray]) -> NDArray:
+    def _mass_loads(self, pose: Pose, accelerations: list[np.ndarray]) -> np.ndarray:
         """Return the generalised loads (poses, rows) of weight and inertia.
 
         Each mass has the force -m (a + g e_z). `accelerations` lists a for the masses of platform,
@@ -122,12 +121,12 @@ class LargeRotations(Force, NonlinearForce):
         excluded = np.isin(kinematics.load_names, (THRUST_ROW, TORQUE_ROW, COORDINATES[GENERATOR]))
         return loads * ~excluded
 
-    def _acceleration(self, series: NDArray) -> NDArray:
+    def _acceleration(self, series: np.ndarray) -> np.ndarray:
         """Return the second time derivative of a periodic series (instants, ...)."""
         record = self.record
         return record.series(record.rate(record.rate(record.amplitudes(series))), _STEP)
 
-    def _exact_loads(self, coordinates: NDArray) -> NDArray:
+    def _exact_loads(self, coordinates: np.ndarray) -> np.ndarray:
         """Return the `_mass_loads` (instants, rows) of periodic `coordinates` (instants, ...)."""
         kinematics = self.state.kinematics
         blocks = pieces(len(coordinates), _BLOCK)
@@ -145,7 +144,9 @@ class LargeRotations(Force, NonlinearForce):
         loads = [self._mass_loads(poses.pop(0), [part[b] for part in parts]) for b in blocks]
         return np.concatenate(loads)
 
-    def _gyroscopic_residual(self, pose: Pose, displacement: NDArray, motion: NDArray) -> NDArray:
+    def _gyroscopic_residual(
+        self, pose: Pose, displacement: np.ndarray, motion: np.ndarray
+    ) -> np.ndarray:
         """Return the loads (instants, rows) of the gyroscopic moment, less their linear part.
 
         The moment is -I d(Ω n)/dt, with the direction n of the shaft. `pose` and `displacement`
@@ -158,7 +159,7 @@ class LargeRotations(Force, NonlinearForce):
         inertia = spinning_inertia(turbine.structure)
         inertia += drivetrain.gear_ratio * drivetrain.generator_inertia
 
-        def loads(nacelle: Pose, spin: NDArray) -> NDArray:
+        def loads(nacelle: Pose, spin: np.ndarray) -> np.ndarray:
             # The spin Ω n is differentiated in time through its Fourier amplitudes.
             moment = -inertia * record.series(record.rate(record.amplitudes(spin)), _STEP)
             # Virtual work on the rotation of the nacelle gives each generalised load (row).
@@ -173,7 +174,7 @@ class LargeRotations(Force, NonlinearForce):
         spin = (mean_speed + speed_change) * pose.shaft[..., 0]
         return loads(pose, spin) - loads(state.pose, linear_spin)
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the exact less the linearised loads of weight and inertia, as Fourier amplitudes.
 
         `motion` has the shape (frequencies, dofs). The result (frequencies, dofs + channels + 3)
@@ -199,7 +200,7 @@ class LargeRotations(Force, NonlinearForce):
         return self.record.amplitudes(np.hstack([loads @ self.turbine.row_selection.T, angles]))
 
 
-def _equivalent_point_masses(body: RigidBody) -> tuple[NDArray, NDArray]:
+def _equivalent_point_masses(body: RigidBody) -> tuple[np.ndarray, np.ndarray]:
     """Return the positions (7, 3) [m] and masses (7,) [kg] of points with the inertia of a body.
 
     One is at its centre, and two are at ±1 m on each principal axis. The mass at the centre may be
@@ -213,7 +214,7 @@ def _equivalent_point_masses(body: RigidBody) -> tuple[NDArray, NDArray]:
     return positions, masses
 
 
-def _euler_residual(orientation: NDArray, mean: NDArray, change: NDArray) -> NDArray:
+def _euler_residual(orientation: np.ndarray, mean: np.ndarray, change: np.ndarray) -> np.ndarray:
     """Return OpenFAST's roll, pitch and yaw (instants, 3) less their linearisation [rad].
 
     These Euler angles are not linear in the rotations of this model, which are `mean` (3,) plus

@@ -10,7 +10,6 @@ Theory: docs/theory/turbine.md#blade-loads-in-time
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.force import Force, NonlinearForce
 from fowtio_model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
@@ -49,7 +48,7 @@ class NonlinearBlades(Force, NonlinearForce):
         self.air = AirInTime(wind.turbine, wind.at, map_blocks, wind.record.allocate)
         self.passes = 0  # the calls of `residual` so far
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the load amplitudes (frequencies, dofs + 1 + channels) for the next iteration.
 
         The harmonic balance calls this once in each pass. The controller is simulated with a rigid
@@ -77,7 +76,9 @@ class NonlinearBlades(Force, NonlinearForce):
         loads, correction = self._nonlinear(motion, correction)
         return np.insert(loads, len(self.turbine.dofs), correction, axis=1)
 
-    def _nonlinear(self, motion: NDArray, correction: NDArray) -> tuple[NDArray, NDArray]:
+    def _nonlinear(
+        self, motion: np.ndarray, correction: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return the nonlinear less the linear loads, and the next correction of the wind.
 
         All are Fourier amplitudes: `motion` (frequencies, dofs), the loads (frequencies, dofs +
@@ -101,7 +102,7 @@ class NonlinearBlades(Force, NonlinearForce):
         loads -= self._linear(turbine.with_air, motion)
         return loads @ turbine.row_selection.T - self._lag(motion), correction
 
-    def _in_time(self, motion: NDArray) -> NDArray:
+    def _in_time(self, motion: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, rows) of the air and of the blades' periodic weight.
 
         They are evaluated in the time series of the motion (frequencies, dofs). The rows are the
@@ -120,7 +121,9 @@ class NonlinearBlades(Force, NonlinearForce):
             loads += (np.exp(1j * np.outer(self.wind.azimuth, orders)) @ amplitudes).real
         return record.amplitudes(loads)
 
-    def change_at(self, instants: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
+    def change_at(
+        self, instants: np.ndarray, position: np.ndarray, velocity: np.ndarray
+    ) -> np.ndarray:
         """Return the change (instants, dofs) of the loads of the air, less their linear part."""
         # The last column is the correction of the wind, which only a controller needs.
         position, velocity = position[:, :-1] + self.wind.offset, velocity[:, :-1]
@@ -129,7 +132,9 @@ class NonlinearBlades(Force, NonlinearForce):
         self.last_excess[instants] = excess
         return np.pad(change, ((0, 0), (0, 1)))
 
-    def _of_air(self, instants: NDArray | slice, position: NDArray, velocity: NDArray) -> NDArray:
+    def _of_air(
+        self, instants: np.ndarray | slice, position: np.ndarray, velocity: np.ndarray
+    ) -> np.ndarray:
         """Return the loads (instants, rows) of the air in a motion (instants, dofs)."""
         turbine = self.turbine
         # These matrices P, V, W turn the DOFs y into ElastoDyn's coordinates x = P y and their
@@ -143,7 +148,7 @@ class NonlinearBlades(Force, NonlinearForce):
             coordinates[:, DRIVETRAIN] = 0.0  # the azimuth includes the twist of the shaft
         return self.air.generalised_loads(self.wind.time[instants], coordinates, rates)
 
-    def _excess(self, loads: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
+    def _excess(self, loads: np.ndarray, position: np.ndarray, velocity: np.ndarray) -> np.ndarray:
         """Return the forces (instants, dofs) of loads of the air, less stiffness and damping."""
         turbine = self.turbine
         stiffness = turbine.with_air.stiffness - turbine.without_air.stiffness
@@ -151,7 +156,7 @@ class NonlinearBlades(Force, NonlinearForce):
         excess = loads + position @ stiffness.T + velocity @ damping.T
         return excess @ turbine.row_selection[: len(turbine.dofs)].T
 
-    def _linear(self, loads: LinearLoads, motion: NDArray) -> NDArray:
+    def _linear(self, loads: LinearLoads, motion: np.ndarray) -> np.ndarray:
         """Return the amplitudes (frequencies, rows) of f - K x - B x' - M x'' in a motion x."""
         velocity = self.record.rate(motion)
         amplitudes = -motion @ loads.stiffness.T - velocity @ loads.damping.T
@@ -159,7 +164,7 @@ class NonlinearBlades(Force, NonlinearForce):
         amplitudes[0] += 2 * loads.force
         return amplitudes
 
-    def _lag(self, motion: NDArray) -> NDArray:
+    def _lag(self, motion: np.ndarray) -> np.ndarray:
         """Return the linear loads of dynamic inflow and unsteady aerofoils in a motion.
 
         Motion (frequencies, dofs) and result (frequencies, dofs + channels) are Fourier amplitudes.
@@ -170,7 +175,7 @@ class NonlinearBlades(Force, NonlinearForce):
             return np.zeros((len(motion), len(turbine.row_selection)), complex)
         return record.applied(turbine.lag(record.grid.omega), motion)
 
-    def _attainable(self, correction: NDArray) -> NDArray:
+    def _attainable(self, correction: np.ndarray) -> np.ndarray:
         """Return the amplitudes of a wind correction that fades where it cannot balance the torque.
 
         The correction is added to the wind of the controller's simulation, so that its rotor table
@@ -205,12 +210,14 @@ class SaturatingBlades(NonlinearBlades):
 
     repeated = False
 
-    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+    def final_channels(self, motion: np.ndarray) -> dict[str, np.ndarray]:
         """Return the loads of blade 1 in the final motion, whose peaks the stall must cut."""
         loads, _ = self._nonlinear(motion[:, :-1], motion[:, -1])
         by_channel = zip(self.names, loads.T[len(self.turbine.dofs) :], strict=True)
         return {name: values for name, values in by_channel if name.startswith(BLADE_CHANNELS)}
 
-    def _nonlinear(self, motion: NDArray, correction: NDArray) -> tuple[NDArray, NDArray]:
+    def _nonlinear(
+        self, motion: np.ndarray, correction: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         is_vibration = np.outer(self.record.omega > 0, np.isin(self.turbine.dofs, BLADE_DOFS))
         return super()._nonlinear(np.where(is_vibration, 0.0, motion), correction)

@@ -21,7 +21,6 @@ from __future__ import annotations
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.cumulants import quadratic_cumulants
 from fowtio_model.environment.wind import COMPONENT_RATIOS, WindState, coherence_rate, side_spectra
@@ -39,7 +38,7 @@ _CELLS = 60  # of a convolution
 _REACH = 10.0  # of a convolution beyond its frequency; the integrand falls with the power 10/3
 
 
-def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
+def quadratic_forces(loads: AerodynamicLoads) -> np.ndarray:
     """Return the forces (azimuths, elements, 2, 3) per unit of v²/√2, v w and w²/√2 [N/(m/s)²].
 
     These are the axial and tangential forces F on the elements of parked or idling blades, which
@@ -69,8 +68,8 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
 
 
 def chordwise_cumulants(
-    loads: AerodynamicLoads, wind: WindState, omega: NDArray
-) -> dict[str, NDArray]:
+    loads: AerodynamicLoads, wind: WindState, omega: np.ndarray
+) -> dict[str, np.ndarray]:
     """Return the third and fourth cumulants (2,) of the chordwise root loads, by channel.
 
     Gusts from either side pull a feathered blade towards its leading edge, so these loads are
@@ -89,7 +88,7 @@ def chordwise_cumulants(
     per_gust = (loads.sensitivity[..., VELOCITY] @ flow_per_gust).transpose(2, 3, 0, 1)
     per_product = (loads.unit_loads @ quadratic_forces(loads)).transpose(2, 3, 0, 1)
 
-    cumulants: dict[str, NDArray] = {}
+    cumulants: dict[str, np.ndarray] = {}
     for name in set(_CHORDWISE).intersection(kinematics.blade_channels):
         # Before its mean over the azimuth, the collective part is the load of a single blade.
         row = kinematics.load_names.index(f"{name} collective")
@@ -104,7 +103,7 @@ def chordwise_cumulants(
     return cumulants
 
 
-def _gust_covariance(loads: AerodynamicLoads, wind: WindState, omega: NDArray) -> NDArray:
+def _gust_covariance(loads: AerodynamicLoads, wind: WindState, omega: np.ndarray) -> np.ndarray:
     """Return the covariance [m²/s²] of v and then w at the elements of a flapping blade."""
     radius = loads.air.aerodynamics.blade.radius
     distance = np.abs(radius[:, None] - radius) * (wind.averaging == "rotor")
@@ -114,8 +113,8 @@ def _gust_covariance(loads: AerodynamicLoads, wind: WindState, omega: NDArray) -
 
 
 def product_spectra(
-    loads: AerodynamicLoads, wind: WindState, grid: WindGrid, omega: NDArray
-) -> tuple[NDArray, NDArray]:
+    loads: AerodynamicLoads, wind: WindState, grid: WindGrid, omega: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the one-sided spectra of v²/√2, v w and w²/√2, as the parts of a convolution.
 
     v and w are the lateral and the vertical turbulence. Thanks to the √2, each of these products of
@@ -155,7 +154,7 @@ def product_spectra(
     return pairs * retained * np.diff(edges, axis=0), rate
 
 
-def _convolution_edges(wind: WindState, omega: NDArray) -> NDArray:
+def _convolution_edges(wind: WindState, omega: np.ndarray) -> np.ndarray:
     """Return the edges (cells + 1, frequencies) [rad/s] for an integral over ν from -∞ to ω / 2.
 
     Equal steps in arcsinh(ν / peak_width) make the cells finest at the peak of the wind spectrum,

@@ -6,7 +6,6 @@ Theory: docs/theory/turbine.md#blade-loads-in-time
 from __future__ import annotations
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.excitation import WIND_INPUTS
 from fowtio_model.dynamics.periodic_record import PeriodicRecord
@@ -36,10 +35,10 @@ class WindOfField(RecordedWind):
         self,
         turbine: AeroelasticTurbine,
         record: PeriodicRecord,
-        azimuth: NDArray | float,
+        azimuth: np.ndarray | float,
         field: FrozenTurbulence,
         start: float,
-        offset: NDArray,
+        offset: np.ndarray,
     ) -> None:
         """Place a turbine in a wind field, whose time `start` [s] is at the origin at time zero.
 
@@ -50,12 +49,12 @@ class WindOfField(RecordedWind):
         self.start = start
         self.offset = offset
 
-    def at(self, time: NDArray, position: NDArray) -> NDArray:
+    def at(self, time: np.ndarray, position: np.ndarray) -> np.ndarray:
         """Return the turbulence in wind axes at global positions, both (instants, ..., 3)."""
         axes = self.turbine.aerodynamic.air.wind.axes
         return self.field.turbulence(time + self.start, position @ axes)
 
-    def turbulent(self, motion: NDArray) -> NDArray:
+    def turbulent(self, motion: np.ndarray) -> np.ndarray:
         """Return the linear loads (frequencies, dofs + channels) of the turbulence.
 
         Rotor and tower sample the field where the motion (frequencies, dofs) takes them. This also
@@ -94,7 +93,9 @@ class WindOfField(RecordedWind):
             )[..., 0]
         return loads
 
-    def _in_block(self, block: slice, displacement: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    def _in_block(
+        self, block: slice, displacement: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return the `_rotor_sums` and `_tower_loads` at some of the instants, and two moments.
 
         The moments (2, elements) are the wind speed at the blade elements and its square, averaged
@@ -107,7 +108,7 @@ class WindOfField(RecordedWind):
         moments = np.sum([speed, speed**2], axis=(1, 2)) / speed.shape[1]
         return self._rotor_sums(wind, shares), self._tower_loads(time, displacement), moments
 
-    def _element_positions(self, displacement: NDArray, shares: NDArray) -> NDArray:
+    def _element_positions(self, displacement: np.ndarray, shares: np.ndarray) -> np.ndarray:
         """Return the positions (instants, blades, elements, 3) of the blade elements [m].
 
         The mean positions are tabulated at a few azimuths, and the weights `shares` (instants,
@@ -120,7 +121,7 @@ class WindOfField(RecordedWind):
         tabulated = self.turbine.aerodynamic.elements.points.position[0]  # (azimuths, elements, 3)
         return np.tensordot(shares, tabulated, 1) + hub_shift[:, None, None]
 
-    def _rotor_sums(self, wind: NDArray, shares: NDArray) -> NDArray:
+    def _rotor_sums(self, wind: np.ndarray, shares: np.ndarray) -> np.ndarray:
         """Return the weighted sums (instants, sums) of the wind (instants, blades, elements, 3).
 
         Each sum is a quantity that is linear in the wind, such as a load. Its `_weights` are
@@ -132,7 +133,7 @@ class WindOfField(RecordedWind):
         wind_by_azimuth = shares.swapaxes(1, 2).astype(np.float32) @ wind_by_blade
         return wind_by_azimuth.reshape(instants, -1) @ self._weights / blades
 
-    def _tower_loads(self, time: NDArray, displacement: NDArray) -> NDArray:
+    def _tower_loads(self, time: np.ndarray, displacement: np.ndarray) -> np.ndarray:
         """Return the generalised loads (instants, rows) of the turbulence on the tower.
 
         The drag nodes sample the field where the `displacement` (instants, coordinates) takes them.
@@ -146,7 +147,7 @@ class WindOfField(RecordedWind):
         loads_per_wind = aero.drag.sensitivity @ aero.air.wind.axes  # (nodes, rows, 3)
         return np.tensordot(wind, loads_per_wind, ((1, 2), (0, 2)))
 
-    def _std_about_effective(self, variances: NDArray, effective: NDArray) -> float:
+    def _std_about_effective(self, variances: np.ndarray, effective: np.ndarray) -> float:
         """Return the standard deviation [m/s] of the local about the rotor-effective wind speed.
 
         `variances` (elements,) are those of the local wind speed, and `effective` (frequencies,)
@@ -158,7 +159,7 @@ class WindOfField(RecordedWind):
         return max(local_variance - effective_variance, 0.0) ** 0.5
 
     @cached_property
-    def _weights(self) -> NDArray:
+    def _weights(self) -> np.ndarray:
         """The turbine's `blade_weights` as a matrix (azimuths × elements × 3, sums)."""
         weights = self.turbine.blade_weights
         return weights.swapaxes(2, 3).reshape(-1, weights.shape[2]).astype(np.float32)

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.environment.wind import COMPONENT_RATIOS
 from fowtio_model.turbine.aero.blade_element import section_forces
@@ -66,14 +65,14 @@ class SingleBlade:
         # velocity, summed over the blade elements (axis -3).
         self.aerodynamic = -(self._unit_loads @ loads.slopes @ self._flows).sum(axis=-3)
 
-    def air_damping(self, slopes: NDArray) -> NDArray:
+    def air_damping(self, slopes: np.ndarray) -> np.ndarray:
         """Return the modal damping (..., azimuths, modes, modes) of the air.
 
         `slopes` (..., azimuths, elements, 2, 2) are the forces per unit of the relative wind.
         """
         return -(self._unit_loads @ slopes @ self._flows[_DAMPING, :, :, VELOCITY]).sum(axis=-3)
 
-    def lowest_ratio(self, air_damping: NDArray) -> NDArray:
+    def lowest_ratio(self, air_damping: np.ndarray) -> np.ndarray:
         """Return the lowest damping ratio (..., azimuths) among the modes of the blade.
 
         `air_damping` (..., azimuths, modes, modes) is added to the structural damping.
@@ -89,13 +88,13 @@ class SingleBlade:
         return (-poles.real / np.abs(poles)).min(axis=-1)
 
 
-def _free_modes(loads: AerodynamicLoads) -> NDArray:
+def _free_modes(loads: AerodynamicLoads) -> np.ndarray:
     """Return the indices of the free ones among the modes of a blade."""
     elastic = loads.state.kinematics.structure.blade is not None
     return np.flatnonzero(np.isin(_COLLECTIVE, loads.state.free_coordinates) & elastic)
 
 
-def blade_damping(loads: AerodynamicLoads) -> NDArray:
+def blade_damping(loads: AerodynamicLoads) -> np.ndarray:
     """Return the lowest damping ratio (azimuths,) of a `SingleBlade`; infinity if it is rigid."""
     if not len(_free_modes(loads)):
         return np.full(len(loads.flow), np.inf)
@@ -103,7 +102,7 @@ def blade_damping(loads: AerodynamicLoads) -> NDArray:
     return blade.lowest_ratio(blade.aerodynamic[_DAMPING])
 
 
-def undamped_share(loads: AerodynamicLoads) -> NDArray:
+def undamped_share(loads: AerodynamicLoads) -> np.ndarray:
     """Return the share of time (azimuths,) in which gusts give a `SingleBlade` negative damping.
 
     The gusts are those that last for many cycles. They turn the flow along the whole blade.
@@ -116,7 +115,7 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     attitude = loads.flow[..., ATTITUDE]
     in_gusts = _flow_in_cross_gusts(loads)  # (gusts, azimuths, elements, 2)
 
-    def forces(change: NDArray) -> NDArray:
+    def forces(change: np.ndarray) -> np.ndarray:
         axial, tangential = np.moveaxis(in_gusts + change, -1, 0)
         per_length = section_forces(sections, axial, tangential, attitude, air.density)
         return per_length * sections.length[:, None]
@@ -129,7 +128,7 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     return (ratios < 0).mean(axis=0)
 
 
-def _flow_in_cross_gusts(loads: AerodynamicLoads) -> NDArray:
+def _flow_in_cross_gusts(loads: AerodynamicLoads) -> np.ndarray:
     """Return the axial and tangential flow (gusts, azimuths, elements, 2) in gusts [m/s].
 
     The gusts are equally probable. They are normal to the mean flow at each element, and so change
@@ -145,7 +144,7 @@ def _flow_in_cross_gusts(loads: AerodynamicLoads) -> NDArray:
     return mean + np.multiply.outer(_GUSTS, std * across)
 
 
-def gust_relief(loads: AerodynamicLoads, omega: NDArray) -> NDArray:
+def gust_relief(loads: AerodynamicLoads, omega: np.ndarray) -> np.ndarray:
     """Return the spectrum (...) of the lift on a flapping blade over that on a rigid one.
 
     The blade yields to a gust of the frequency omega (...) [rad/s] in its first flapwise mode. Of

@@ -19,7 +19,6 @@ from dataclasses import dataclass, replace
 from typing import Self
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.conventions import PLATFORM_DOFS, even_angles
@@ -65,7 +64,7 @@ _SPEED, _PITCH, _TORQUE, _POWER, _THRUST = ROTOR_SIGNALS
 _HUB_THRUST, _HUB_TORQUE = range(2)  # in arrays of the two aerodynamic loads on the hub
 
 
-def rotor_azimuths(blades: int, azimuth: float | None) -> NDArray:
+def rotor_azimuths(blades: int, azimuth: float | None) -> np.ndarray:
     """Return the azimuths [rad] of the blades of a locked rotor, or for None of a revolution."""
     count = AZIMUTHS if azimuth is None else blades
     return (azimuth or 0.0) + even_angles(count)
@@ -98,7 +97,7 @@ class AeroelasticTurbine(LinearTurbine):
     state: MeanState
     air: Airflow | None = None
     idling: bool = False
-    signals: NDArray | None = None
+    signals: np.ndarray | None = None
     turbulence: WindState | None = None
     grid: WindGrid | None = None
     speed_levels: tuple[float, ...] = (0.0,)
@@ -130,7 +129,7 @@ class AeroelasticTurbine(LinearTurbine):
         return self.kinematics.structure
 
     @property
-    def heel(self) -> NDArray:
+    def heel(self) -> np.ndarray:
         """Roll, pitch and yaw (3,) of the platform in the mean state [rad]."""
         return self.state.coordinates[3:6]
 
@@ -192,7 +191,7 @@ class AeroelasticTurbine(LinearTurbine):
         return (*dofs, _SPEED) if self.idling else dofs
 
     @cached_property
-    def _is_signal(self) -> NDArray:
+    def _is_signal(self) -> np.ndarray:
         return np.isin(self.dofs, ROTOR_SIGNALS)
 
     def _mean(self, signal: str) -> float:
@@ -215,16 +214,16 @@ class AeroelasticTurbine(LinearTurbine):
         return [self.kinematics.load_names.index(row) for row in (THRUST_ROW, TORQUE_ROW)]
 
     @property
-    def hub_loads(self) -> NDArray:
+    def hub_loads(self) -> np.ndarray:
         """Aerodynamic thrust [N] and torque [N m] (2,) in the mean state."""
         return self.aerodynamic.periodic[:, self._hub_rows].mean(axis=0)
 
-    def _unit(self, dof: str) -> NDArray:
+    def _unit(self, dof: str) -> np.ndarray:
         """Return the unit vector (dofs,) of a degree of freedom; zero if the turbine lacks it."""
         return np.array([float(dof == other) for other in self.dofs])
 
     @cached_property
-    def coordinate_matrices(self) -> NDArray:
+    def coordinate_matrices(self) -> np.ndarray:
         """The matrices P, V, W (3, coordinates, dofs) from the DOFs y to the `COORDINATES` x.
 
         The coordinates are ElastoDyn's DOFs and the blade pitch. They are x = P y, and their rates
@@ -289,12 +288,12 @@ class AeroelasticTurbine(LinearTurbine):
         )
 
     @cached_property
-    def _hub_per_wind(self) -> NDArray:
+    def _hub_per_wind(self) -> np.ndarray:
         """Thrust and torque (2,) per m/s of uniform wind."""
         return self.aerodynamic.wind_loads[0][self._hub_rows, 0]
 
     @cached_property
-    def _relative_wind(self) -> NDArray:
+    def _relative_wind(self) -> np.ndarray:
         """The rotor-effective wind speed (2, dofs) per unit displacement and per unit velocity.
 
         It is the uniform wind that would change the rotor torque as much as the motion does.
@@ -306,7 +305,7 @@ class AeroelasticTurbine(LinearTurbine):
         return torque / self._hub_per_wind[_HUB_TORQUE]
 
     @cached_property
-    def _unit_hub_loads(self) -> NDArray:
+    def _unit_hub_loads(self) -> np.ndarray:
         """The generalised loads (rows, 2) of a pure unit thrust and of a pure unit torque.
 
         Both are spread along the blades in proportion to the element forces per unit of axial wind.
@@ -319,7 +318,7 @@ class AeroelasticTurbine(LinearTurbine):
         return loads @ np.linalg.inv(loads[self._hub_rows])
 
     @cached_property
-    def row_selection(self) -> NDArray:
+    def row_selection(self) -> np.ndarray:
         """The matrix (dofs + channels, rows) that combines rows into equations and channels.
 
         The rows are the generalised forces and section loads that `Kinematics.load_names` names.
@@ -337,7 +336,7 @@ class AeroelasticTurbine(LinearTurbine):
             selection[:, GENERATOR] -= selection @ self._unit_hub_loads[:, _HUB_TORQUE]
         return selection
 
-    def _less_thrust(self, loads: NDArray, thrust: NDArray) -> NDArray:
+    def _less_thrust(self, loads: np.ndarray, thrust: np.ndarray) -> np.ndarray:
         """Combine generalised loads (..., rows, inputs) into those of the DOFs and the channels.
 
         In closed loop, the thrust (..., inputs) that the simulation supplies is left out.
@@ -388,7 +387,9 @@ class AeroelasticTurbine(LinearTurbine):
         # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
         _, velocity, rates = self.coordinate_matrices
 
-        def set_channel(name: str, mean: float, d_position: NDArray, d_velocity: NDArray) -> None:
+        def set_channel(
+            name: str, mean: float, d_position: np.ndarray, d_velocity: np.ndarray
+        ) -> None:
             """Make a channel equal to mean + d_position · y + d_velocity · y' for the DOFs y."""
             row = dof_count + self.channels.names.index(name)
             loads.force[row] = mean
@@ -413,7 +414,7 @@ class AeroelasticTurbine(LinearTurbine):
         return loads
 
     @cached_property
-    def point(self) -> NDArray:
+    def point(self) -> np.ndarray:
         """The mean state (dofs,) in the degrees of freedom."""
         mean_by_name = dict(zip(COORDINATES, self.state.coordinates, strict=True))
         mean_by_name[_SPEED] = self.state.rotor_speed
@@ -422,7 +423,7 @@ class AeroelasticTurbine(LinearTurbine):
         return np.array([mean_by_name[dof] for dof in self.dofs])
 
     @cached_property
-    def wind_loads(self) -> NDArray:
+    def wind_loads(self) -> np.ndarray:
         """Loads (dofs + channels, 4) per unit wind input, without lags, at constant signals."""
         if self.air is None:
             return np.zeros((len(self.row_selection), WIND_INPUTS))
@@ -430,17 +431,17 @@ class AeroelasticTurbine(LinearTurbine):
         return self._less_thrust(np.add(*self.aerodynamic.wind_loads), thrust)
 
     @property
-    def wind_forces(self) -> NDArray:
+    def wind_forces(self) -> np.ndarray:
         """The generalised forces (dofs, 4) per unit of the wind inputs."""
         return self.wind_loads[: len(self.dofs)]
 
     @property
-    def pitch_derivative(self) -> NDArray:
+    def pitch_derivative(self) -> np.ndarray:
         """Loads (dofs + channels,) per radian of a blade pitch that is no DOF, without lags."""
         stiffness = self._structural.stiffness + self.aerodynamic.rotor.stiffness
         return -self.row_selection @ stiffness[:, PITCH]
 
-    def _cyclic_pitch_rows(self, omega: NDArray) -> NDArray:
+    def _cyclic_pitch_rows(self, omega: np.ndarray) -> np.ndarray:
         """Return the generalised loads (frequencies, rows, 2) of the cyclic pitch, with lags."""
         air = self.aerodynamic
         loads = np.tile(cyclic_loads(air) + 0j, (len(omega), 1, 1))
@@ -449,7 +450,7 @@ class AeroelasticTurbine(LinearTurbine):
         return loads
 
     @cached_property
-    def cyclic_pitch_wind(self) -> NDArray:
+    def cyclic_pitch_wind(self) -> np.ndarray:
         """The rotor-effective wind speed (2,) [m/s] per radian of a steady cosine and sine pitch.
 
         It has their torque, which does not cancel between the blades in shear or skewed flow.
@@ -458,7 +459,7 @@ class AeroelasticTurbine(LinearTurbine):
         wind_per_torque, _ = self.equivalent_wind(steady)
         return (wind_per_torque * self._cyclic_pitch_rows(steady)[0, GENERATOR]).real
 
-    def cyclic_pitch_loads(self, omega: NDArray) -> NDArray:
+    def cyclic_pitch_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, dofs + channels, 2) per radian of cosine and sine pitch.
 
         In closed loop, the rotor simulation supplies thrust and torque of the `cyclic_pitch_wind`.
@@ -590,7 +591,7 @@ class AeroelasticTurbine(LinearTurbine):
         )
 
     @cached_by_grid
-    def _plant(self, omega: NDArray) -> NDArray:
+    def _plant(self, omega: np.ndarray) -> np.ndarray:
         """Return the transfer functions (frequencies, 3, 6) of the rotor that is controlled.
 
         The outputs are thrust, unbalanced torque and electrical power. The inputs are the
@@ -628,7 +629,7 @@ class AeroelasticTurbine(LinearTurbine):
         return self.air is not None and self.aerodynamic.has_lag
 
     @cached_by_grid
-    def _lagged(self, omega: NDArray) -> NDArray:
+    def _lagged(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads that dynamic inflow and unsteady aerofoils add to the quasi-steady ones.
 
         The result (frequencies, rows, dofs) holds each generalised load (row) per unit motion at
@@ -638,12 +639,12 @@ class AeroelasticTurbine(LinearTurbine):
         return self._lag.motion_loads(omega)
 
     @cached_by_grid
-    def _hub_lag(self, omega: NDArray) -> NDArray:
+    def _hub_lag(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag of thrust and torque (frequencies, 2) per m/s of uniform wind."""
         assert self._lag is not None
         return self._lag.wind_loads(omega, self._lag.patterns[:, :1], self._hub_rows)[..., 0]
 
-    def equivalent_wind(self, omega: NDArray) -> tuple[NDArray, NDArray]:
+    def equivalent_wind(self, omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the uniform wind that causes a unit torque, and the loads of its thrust.
 
         The wind speed (frequencies,) is in m/s per N m, at omega [rad/s]. The thrust of that wind
@@ -657,7 +658,7 @@ class AeroelasticTurbine(LinearTurbine):
         return 1 / torque, np.outer(thrust / torque, self._unit_hub_loads[:, _HUB_THRUST])
 
     @cached_by_grid
-    def lag(self, omega: NDArray) -> NDArray:
+    def lag(self, omega: np.ndarray) -> np.ndarray:
         """Return what dynamic inflow and unsteady aerofoils add to `loads` at omega [rad/s].
 
         The result (frequencies, dofs + channels, dofs) is the load per unit motion.
@@ -678,7 +679,7 @@ class AeroelasticTurbine(LinearTurbine):
         loads -= real_product(selection @ self._unit_hub_loads, simulated_lag)
         return loads
 
-    def _simulated_hub_lag(self, omega: NDArray, lag_loads: NDArray) -> NDArray:
+    def _simulated_hub_lag(self, omega: np.ndarray, lag_loads: np.ndarray) -> np.ndarray:
         """Return the lag of thrust and torque (frequencies, 2, dofs) in the closed-loop simulation.
 
         `lag_loads` (frequencies, rows, dofs) are all loads that dynamic inflow and unsteady
@@ -696,20 +697,20 @@ class AeroelasticTurbine(LinearTurbine):
         return hub_lag
 
     @property
-    def _inertia_per_torque(self) -> NDArray:
+    def _inertia_per_torque(self) -> np.ndarray:
         """The inertia loads (rows, 1) of the rotor when a unit torque accelerates it."""
         inertia = self._structural.mass[:, GENERATOR, None]
         return -inertia / inertia[GENERATOR]
 
     @cached_property
-    def _needed(self) -> NDArray:
+    def _needed(self) -> np.ndarray:
         """Whether each row (rows,) enters the equations, a channel or the simulation."""
         needed = np.abs(self.row_selection).max(axis=0) > 0
         needed[self._hub_rows] |= self.signals is not None
         return needed
 
     @property
-    def blade_weights(self) -> NDArray:
+    def blade_weights(self) -> np.ndarray:
         """The weights (azimuths, elements, quantities, 3) of the wind vector at each blade element.
 
         Each quantity is a weighted sum of the wind over the rotor: the four wind inputs, the
@@ -734,7 +735,7 @@ class AeroelasticTurbine(LinearTurbine):
         )
 
     @cached_by_grid
-    def wind_inputs(self, omega: NDArray) -> tuple[NDArray, NDArray]:
+    def wind_inputs(self, omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the spectra of uncorrelated wind inputs, and the loads per unit of each.
 
         Their shapes are (inputs, frequencies) and (frequencies, dofs + channels, inputs). In steady
@@ -758,12 +759,12 @@ class AeroelasticTurbine(LinearTurbine):
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
         return spectra, self.lagged_wind_loads(omega, blades, sums, tower, effective)
 
-    def wind_at_rotor_speeds(self, omega: NDArray, levels: NDArray) -> NDArray:
+    def wind_at_rotor_speeds(self, omega: np.ndarray, levels: np.ndarray) -> np.ndarray:
         """See `TurbulentLoads.at_rotor_speeds`."""
         return self._turbulent.at_rotor_speeds(omega, levels)
 
     @cached_by_grid
-    def gust_cumulants(self, omega: NDArray) -> dict[str, NDArray]:
+    def gust_cumulants(self, omega: np.ndarray) -> dict[str, np.ndarray]:
         """See `chordwise_cumulants`; there are none in operation or in steady wind."""
         if self.turbulence is None or not self._turbulent.quadratic:
             return {}
@@ -771,12 +772,12 @@ class AeroelasticTurbine(LinearTurbine):
 
     def lagged_wind_loads(
         self,
-        omega: NDArray,
-        blades: NDArray,
-        sums: NDArray | None,
-        tower: NDArray,
-        effective: NDArray,
-    ) -> NDArray:
+        omega: np.ndarray,
+        blades: np.ndarray,
+        sums: np.ndarray | None,
+        tower: np.ndarray,
+        effective: np.ndarray,
+    ) -> np.ndarray:
         """Return the loads (frequencies, dofs + channels, inputs) of wind inputs, with their lags.
 
         The lags are those of dynamic inflow and unsteady aerofoils. In closed loop, the thrust and
@@ -810,7 +811,7 @@ class AeroelasticTurbine(LinearTurbine):
 
     def excitation(
         self,
-        omega: NDArray,
+        omega: np.ndarray,
         seas: Sequence[SeaState],
         wind: WindState | None,
         headings: Sequence[float] | None = None,
@@ -835,13 +836,13 @@ class AeroelasticTurbine(LinearTurbine):
     def _in_steady_wind(self) -> Self:
         return replace(self, turbulence=None)
 
-    def wind_lag(self, omega: NDArray) -> NDArray:
+    def wind_lag(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag loads (frequencies, dofs + channels, 4) per unit wind input."""
         # In turbulence, the loads of an input include those of all that is correlated with it.
         return self._in_steady_wind.wind_inputs(omega)[1] - self.wind_loads
 
     @cached_property
-    def periodic_weight(self) -> tuple[NDArray, NDArray]:
+    def periodic_weight(self) -> tuple[np.ndarray, np.ndarray]:
         """The orders nP that do not cancel between the blades, and the loads of their weight.
 
         The loads of the blades' weight and centrifugal forces are complex amplitudes (orders,
@@ -868,7 +869,7 @@ class AeroelasticTurbine(LinearTurbine):
         return orders[acting], amplitudes[acting]
 
     @cached_property
-    def periodic(self) -> tuple[NDArray, NDArray]:
+    def periodic(self) -> tuple[np.ndarray, np.ndarray]:
         """The orders nP, and the periodic loads (orders, dofs + channels) of weight and air.
 
         The loads are complex amplitudes of exp(i n ψ), where ψ is the azimuth of blade 1.

@@ -20,7 +20,6 @@ from copy import copy
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import even_angles
 from fowtio_model.dynamics.excitation import WIND_INPUTS
@@ -88,8 +87,8 @@ class TurbulentLoads:
         loads: AerodynamicLoads,
         wind: WindState,
         grid: WindGrid,
-        on_blades: NDArray,
-        needed: NDArray,
+        on_blades: np.ndarray,
+        needed: np.ndarray,
         speed_levels: tuple[float, ...] = (0.0,),
     ) -> None:
         """Reduce the loads to principal ones, tabulate their coherence, and choose the inputs.
@@ -132,7 +131,7 @@ class TurbulentLoads:
         importance = np.ones(WIND_INPUTS + len(needed))
         self.pivots = self._pivots(np.pad(importance, (0, lag_sums), constant_values=_LAG_SHARE))
 
-    def _node_weights(self, on_blades: NDArray, on_tower: NDArray) -> NDArray:
+    def _node_weights(self, on_blades: np.ndarray, on_tower: np.ndarray) -> np.ndarray:
         """Move the loads per unit wind from blades and tower to the nodes of the wind grid.
 
         `on_blades` (azimuths, elements, rank, components) and `on_tower` (points, rank, 3) are the
@@ -168,7 +167,9 @@ class TurbulentLoads:
         weights[0, :, rank:, :3] = at_nodes.reshape(grid.size, -1, 3)
         return weights
 
-    def cross_spectra(self, omega: NDArray, combinations: NDArray | None = None) -> NDArray:
+    def cross_spectra(
+        self, omega: np.ndarray, combinations: np.ndarray | None = None
+    ) -> np.ndarray:
         """Return one-sided cross spectra (frequencies, rank, rank) of the principal loads.
 
         S(ω) = Σ_k W_k C W_kᴴ S_wind(ω - k Ω), with the harmonics W_k of the weights and the
@@ -191,7 +192,7 @@ class TurbulentLoads:
         spectra.imag = _single(positive - negative) @ imag
         return spectra.reshape(len(omega), *table.shape[-2:])
 
-    def _shifted_spectra(self, omega: NDArray) -> NDArray:
+    def _shifted_spectra(self, omega: np.ndarray) -> np.ndarray:
         """Return the band means of S_wind(ω ∓ k Ω) that multiply the entries of the `table`.
 
         Blades that turn at the speed Ω feel the wind spectrum shifted by each harmonic k Ω. The
@@ -212,7 +213,7 @@ class TurbulentLoads:
         variance = np.ascontiguousarray(variance)
         blades = self.orders[1]  # the lowest order above 0 is the number of blades
 
-        def around(order: int) -> NDArray:
+        def around(order: int) -> np.ndarray:
             """Return the band means (frequencies, components, rates) around one harmonic."""
             if 0 < order <= _DISTINCT * blades:
                 speeds, std = list(self.speed + self.speed_levels), self.swept_std
@@ -233,7 +234,7 @@ class TurbulentLoads:
             spectra[:, side] += np.tensordot(shares.T, densities, 1).swapaxes(0, 1)
         return spectra
 
-    def at_rotor_speeds(self, omega: NDArray, levels: NDArray) -> NDArray:
+    def at_rotor_speeds(self, omega: np.ndarray, levels: np.ndarray) -> np.ndarray:
         """Return factors (levels, frequencies) on the wind spectra at other rotor speeds.
 
         Slow changes of the rotor speed shift the harmonics of the loads, and so modulate the
@@ -242,7 +243,7 @@ class TurbulentLoads:
         in proportion to the speed, so at r times the mean speed the spectrum is r S(ω / r).
         """
 
-        def spectra(deviations: NDArray) -> NDArray:
+        def spectra(deviations: np.ndarray) -> np.ndarray:
             ratio = (1 + deviations[:, None] / self.speed).clip(min=0.05)  # a rotor can stop
             return np.interp(omega / ratio, omega, self._at_mean_speed(omega)) * ratio
 
@@ -251,7 +252,7 @@ class TurbulentLoads:
         return np.where(omega > self.speed, factors, 1.0)
 
     @cached_by_grid
-    def _at_mean_speed(self, omega: NDArray) -> NDArray:
+    def _at_mean_speed(self, omega: np.ndarray) -> np.ndarray:
         """Return the spectrum S of the first wind input, which represents all inputs."""
         steady = copy(self)
         steady.speed_levels = np.zeros(1)  # only the fast changes of speed widen its harmonics
@@ -259,7 +260,7 @@ class TurbulentLoads:
         spectrum = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
         return np.maximum(spectrum, 1e-300)
 
-    def _densities(self, offset: NDArray) -> NDArray:
+    def _densities(self, offset: np.ndarray) -> np.ndarray:
         """Return the wind spectra (components, rates, frequencies) at offsets from a harmonic.
 
         A rotating blade feels a gust of the frequency `offset` [rad/s] at that distance from each
@@ -278,7 +279,7 @@ class TurbulentLoads:
         return np.concatenate([densities, products])
 
     @cached_property
-    def _product_densities(self) -> tuple[NDArray, NDArray]:
+    def _product_densities(self) -> tuple[np.ndarray, np.ndarray]:
         """Frequencies [rad/s], and the `_densities` of the three products of gusts over σ."""
         omega = self._cells[len(_CELLS) // 2 :]
         spectra, rate = product_spectra(self.loads, self.wind, self.grid, omega)
@@ -286,18 +287,18 @@ class TurbulentLoads:
         return omega, densities / standard_deviation(self.wind) ** 2
 
     @property
-    def _cells(self) -> NDArray:
+    def _cells(self) -> np.ndarray:
         """The `_CELLS` in rad/s."""
         return 0.1 * coherence_rate(self.wind, 0.0) * self.wind.mean_speed * _CELLS
 
-    def _shares(self, rate: NDArray) -> NDArray:
+    def _shares(self, rate: np.ndarray) -> np.ndarray:
         """Return the weights (rates, ...) that interpolate the `table` to coherence rates (...)."""
         known = np.log(self.rates)
         shares = np.array([np.interp(np.log(rate), known, unit) for unit in np.eye(len(known))])
         # The sums fall with a power of the rate between 0 and 2; the first is taken out.
         return shares * np.divide.outer(self.rates, np.clip(rate, *self.rates[[0, -1]]))
 
-    def _pivots(self, importance: NDArray) -> list[int]:
+    def _pivots(self, importance: np.ndarray) -> list[int]:
         """Choose a few wind inputs and loads from which all others follow, and return their rows.
 
         Each row of the `basis` (rows, rank) gives one wind input or load as a combination of the
@@ -341,7 +342,7 @@ class TurbulentLoads:
             unexplained = unexplained - np.abs(factor[..., k]) ** 2
         return pivots
 
-    def inputs(self, omega: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    def inputs(self, omega: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return the spectra of uncorrelated inputs, and the loads per unit of each.
 
         Each input belongs to a pivot, which is a wind input or load chosen by `_pivots`. By
@@ -366,8 +367,11 @@ class TurbulentLoads:
 
 
 def wind_weights(
-    loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray, sums: NDArray | None
-) -> NDArray:
+    loads: AerodynamicLoads,
+    effective: np.ndarray | None,
+    needed: np.ndarray,
+    sums: np.ndarray | None,
+) -> np.ndarray:
     """Return the weights (azimuths, elements, 4 + rows + sums, 3) of the wind at the blades.
 
     The last axis is the wind vector, in wind axes. Weighted, summed over the elements and averaged
@@ -400,7 +404,7 @@ def wind_weights(
     return np.concatenate(parts, axis=2)
 
 
-def _loads_per_gust(loads: AerodynamicLoads) -> NDArray:
+def _loads_per_gust(loads: AerodynamicLoads) -> np.ndarray:
     """Return the generalised loads (azimuths, elements, rows, 3) per unit gust at one element.
 
     The last axis is the gust vector, in wind axes. The gust loads that element directly. It also
@@ -417,7 +421,7 @@ def _loads_per_gust(loads: AerodynamicLoads) -> NDArray:
     return (direct + through_skew) @ loads.air.wind.axes
 
 
-def _wind_input_weights(loads: AerodynamicLoads) -> NDArray:
+def _wind_input_weights(loads: AerodynamicLoads) -> np.ndarray:
     """Return the weights (4, azimuths, elements, 3) of the wind vector u in the four wind inputs.
 
     Each input scales a pattern p of wind over the disk, such as a vertical gradient. Its
@@ -432,7 +436,7 @@ def _wind_input_weights(loads: AerodynamicLoads) -> NDArray:
     return weights
 
 
-def _product_weights(loads: AerodynamicLoads, wind: WindState, needed: NDArray) -> NDArray:
+def _product_weights(loads: AerodynamicLoads, wind: WindState, needed: np.ndarray) -> np.ndarray:
     """Return the weights (azimuths, elements, 4 + rows, 3) of the three products of gusts.
 
     The products are v²/√2, v w and w²/√2 of the lateral and vertical turbulence, divided by the σ
@@ -443,7 +447,7 @@ def _product_weights(loads: AerodynamicLoads, wind: WindState, needed: NDArray) 
     return np.pad(loads_per_product * needed[:, None], [(0, 0), (0, 0), (WIND_INPUTS, 0), (0, 0)])
 
 
-def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
+def _principal(weights: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Reduce the weights (..., rows, components) of the wind to their principal components.
 
     Returns a basis (rows, rank) and reduced weights (..., rank, components), whose product
@@ -460,7 +464,7 @@ def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
     return norm[:, None] * vectors, (vectors.T * inverse_norm) @ weights
 
 
-def _decorrelate(pivots: NDArray, cross_spectra: NDArray) -> tuple[NDArray, NDArray]:
+def _decorrelate(pivots: np.ndarray, cross_spectra: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Turn combinations of random loads into uncorrelated inputs, by the Gram-Schmidt method.
 
     `pivots` (inputs, loads) are the combinations, and `cross_spectra` (frequencies, inputs, loads)
@@ -484,7 +488,7 @@ def _decorrelate(pivots: NDArray, cross_spectra: NDArray) -> tuple[NDArray, NDAr
     return spectra, loads
 
 
-def _harmonic_shares(multiple: int) -> NDArray:
+def _harmonic_shares(multiple: int) -> np.ndarray:
     """Return the weights that interpolate load spectra from the `_TABULATED` harmonics to another.
 
     The harmonics are multiples of the blade-passing frequency. The spectra fall about as
@@ -493,7 +497,7 @@ def _harmonic_shares(multiple: int) -> NDArray:
     return interpolate([multiple], _TABULATED, np.diag((_TABULATED / multiple) ** 4))[0]
 
 
-def _normal_distribution(z: NDArray) -> NDArray:
+def _normal_distribution(z: np.ndarray) -> np.ndarray:
     """Return Φ(z), which is evaluated only where it differs from 0 and 1 by more than rounding."""
     probability = (z > 0).astype(float)
     near = np.abs(z) < 8
@@ -501,13 +505,15 @@ def _normal_distribution(z: NDArray) -> NDArray:
     return probability
 
 
-def _single(values: NDArray) -> NDArray:
+def _single(values: np.ndarray) -> np.ndarray:
     """Return values in single precision, without tiny ones, whose products would be slow."""
     size = np.abs(values)
     return np.where(size > 1e-14 * size.max(), values, 0.0).astype(np.float32, order="C")
 
 
-def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
+def _coherent_sums(
+    wind: WindState, grid: WindGrid, weights: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Tabulate W C Wᴴ for the coherence C = exp(-rate distance) between the nodes of the grid.
 
     The weights W (orders, nodes, rank, components) are the principal loads per unit wind at each
@@ -537,7 +543,7 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     return rates, table
 
 
-def _symmetric_parts(grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
+def _symmetric_parts(grid: WindGrid, weights: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Split weights (orders, nodes, ...) into parts that are even or odd about the hub's two axes.
 
     The coherence has both symmetries, so the four parts are uncorrelated, and each needs only the
@@ -562,7 +568,7 @@ def _symmetric_parts(grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray
     return quadrant * half_spacing, np.tensordot(_PARITIES / 2, images, 1)
 
 
-def _coherence_of_parts(positions: NDArray, rates: NDArray) -> NDArray:
+def _coherence_of_parts(positions: np.ndarray, rates: np.ndarray) -> np.ndarray:
     """Return the coherence (4, nodes, rates, nodes) of the `_symmetric_parts`, in single precision.
 
     It is the sum of exp(-rate distance) over the mirror images of a node, with the part's signs.
@@ -574,7 +580,7 @@ def _coherence_of_parts(positions: NDArray, rates: NDArray) -> NDArray:
     return np.tensordot(_PARITIES.astype(np.float32), decay, 1)
 
 
-def _hermitian_forms(weights: NDArray, coherence: NDArray) -> tuple[NDArray, NDArray]:
+def _hermitian_forms(weights: np.ndarray, coherence: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the real and imaginary part (components, rates, loads, loads) of Σ W C Wᴴ.
 
     The sum is over the `_symmetric_parts`, whose `weights` W are (4, components, loads, nodes).

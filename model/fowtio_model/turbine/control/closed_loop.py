@@ -13,7 +13,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.excitation import Excitation
@@ -92,7 +91,7 @@ class RotorInWind:
     def _steps(self) -> dict[float, RotorStep]:
         return {}
 
-    def inputs(self, records: RandomRecords, motion: NDArray) -> NDArray:
+    def inputs(self, records: RandomRecords, motion: np.ndarray) -> np.ndarray:
         """Return the time series (times, 3, records) that drive `RotorStep.integrate`.
 
         The three series are the wind speed, the nacelle velocity and the nacelle's pitch rate.
@@ -108,7 +107,7 @@ class RotorInWind:
         amplitudes[0, 0] += 2 * self.speed  # harmonic 0 of the wind is twice its mean
         return fourier.series(amplitudes, records.count).astype(float)
 
-    def signals(self, inputs: NDArray, step: float) -> NDArray:
+    def signals(self, inputs: np.ndarray, step: float) -> np.ndarray:
         """Simulate the `ROTOR_SIGNALS` (times, signals, records) with a time step [s].
 
         The `inputs` (times, 3, records) are periodic. Their end is therefore simulated first, so
@@ -129,7 +128,7 @@ class RotorInWind:
         return signals
 
 
-def _signals(rotor: ControlledRotor, outputs: NDArray) -> NDArray:
+def _signals(rotor: ControlledRotor, outputs: np.ndarray) -> np.ndarray:
     """Convert simulated outputs (times, outputs, records) to the `ROTOR_SIGNALS`, in place."""
     outputs[:, ROTOR_SIGNALS.index("generator_torque")] /= rotor.gear_ratio
     return outputs[:, :_SIGNALS]
@@ -158,28 +157,28 @@ class Sample:
     """
 
     records: RandomRecords
-    motion: NDArray
-    varying: NDArray
-    thrust: NDArray
-    products: NDArray
-    probed: NDArray
-    means: NDArray
-    minima: NDArray
-    maxima: NDArray
+    motion: np.ndarray
+    varying: np.ndarray
+    thrust: np.ndarray
+    products: np.ndarray
+    probed: np.ndarray
+    means: np.ndarray
+    minima: np.ndarray
+    maxima: np.ndarray
 
-    def damage(self, exponent: int) -> NDArray:
+    def damage(self, exponent: int) -> np.ndarray:
         """Return the sums (signals, records) of rangeᵐ over the rainflow cycles."""
         signals = self.varying.transpose(1, 2, 0)
         return np.array([record_damage(s.astype(float, order="C"), exponent) for s in signals])
 
-    def speed_levels(self) -> NDArray:
+    def speed_levels(self) -> np.ndarray:
         """Return equally probable deviations (levels,) of the rotor speed from its mean [rad/s]."""
         speed = self.varying[::_SPEED_STRIDE, ROTOR_SIGNALS.index("rotor_speed")].astype(float)
         weights = np.broadcast_to(self.records.probability, speed.shape)
         probabilities = (np.arange(_SPEED_LEVELS) + 0.5) / _SPEED_LEVELS
         return np.quantile(speed, probabilities, weights=weights, method="inverted_cdf")
 
-    def scatter(self) -> NDArray:
+    def scatter(self) -> np.ndarray:
         """Return the σ (2, signals) of mean and variance from one record to the next."""
         means = self.varying.mean(axis=0)
         squares = np.einsum("tsr,tsr->sr", self.varying, self.varying) / len(self.varying)
@@ -188,12 +187,12 @@ class Sample:
         return np.sqrt((moments - (moments @ probability)[..., None]) ** 2 @ probability)
 
     @property
-    def equal_weights(self) -> NDArray:
+    def equal_weights(self) -> np.ndarray:
         """Equal probabilities (groups,) for all groups of records."""
         return np.full(self.records.groups, 1 / self.records.groups)
 
     @cached_property
-    def mean_squares(self) -> NDArray:
+    def mean_squares(self) -> np.ndarray:
         """Mean squares (groups, signals) about the mean of all groups, by Parseval's theorem."""
         power = np.einsum("gfkk->fgk", self.products).real[..., :_SIGNALS]
         return power[1:-1].sum(axis=0) / 2 + (power[0] + power[-1]) / 4
@@ -202,9 +201,9 @@ class Sample:
 def simulate_sample(
     wind: RotorInWind,
     records: RandomRecords,
-    motion: NDArray,
-    instrument: NDArray,
-    probed: NDArray | None = None,
+    motion: np.ndarray,
+    instrument: np.ndarray,
+    probed: np.ndarray | None = None,
 ) -> Sample:
     """Simulate the rotor in random records, and collect its extremes and cross spectra.
 
@@ -263,8 +262,8 @@ def simulate_sample(
 
 
 def _quantity_amplitudes(
-    varying: NDArray, motion: NDArray, instrument: NDArray, wind: NDArray
-) -> NDArray:
+    varying: np.ndarray, motion: np.ndarray, instrument: np.ndarray, wind: np.ndarray
+) -> np.ndarray:
     """Stack the Fourier amplitudes (harmonics, quantities, records) for the cross spectra.
 
     `varying` (times, signals, records) has the rotor signals less their means. `motion`
@@ -287,8 +286,8 @@ def sample_at_rest(wind: RotorInWind, records: RandomRecords) -> Sample:
 
 
 def _probed_response(
-    wind: RotorInWind, records: RandomRecords, inputs: NDArray, signals: NDArray
-) -> NDArray:
+    wind: RotorInWind, records: RandomRecords, inputs: np.ndarray, signals: np.ndarray
+) -> np.ndarray:
     """Measure how the rotor signals respond to the motions that the records cannot identify.
 
     The `inputs` (times, 3, records) have already been simulated, and gave the `signals` (times,
@@ -332,7 +331,7 @@ def _probed_response(
 
 
 def identify(
-    sample: Sample, nacelle: NacelleMotion = _NO_NACELLE, weights: NDArray | None = None
+    sample: Sample, nacelle: NacelleMotion = _NO_NACELLE, weights: np.ndarray | None = None
 ) -> RotorResponse:
     """Return the best linear approximation of the simulated rotor.
 
@@ -383,8 +382,8 @@ def identify(
 
 
 def _instrumental_estimate(
-    omega: NDArray, products: NDArray, probed: NDArray, probe_power: NDArray
-) -> tuple[NDArray, NDArray]:
+    omega: np.ndarray, products: np.ndarray, probed: np.ndarray, probe_power: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return G (frequencies, signals) and S(e, e) (..., signals, signals) in y = G v + F m + e.
 
     `products` (frequencies, quantities, quantities) are the cross spectra S of the signals y, the
@@ -406,7 +405,9 @@ def _instrumental_estimate(
     return gain, _smoothed(omega, combination @ products @ combination.conj().mT)
 
 
-def _gain_with_residual(gain: NDArray, residual_power: NDArray, wind_power: NDArray) -> NDArray:
+def _gain_with_residual(
+    gain: np.ndarray, residual_power: np.ndarray, wind_power: np.ndarray
+) -> np.ndarray:
     """Return the response H (frequencies, signals) to the wind that also carries the residual.
 
     H has the phase of the linear `gain` G, and |H|² = |G|² + residual power / wind power. At
@@ -417,7 +418,7 @@ def _gain_with_residual(gain: NDArray, residual_power: NDArray, wind_power: NDAr
     return gain * np.sqrt(1 + residual_per_wind / np.maximum(np.abs(gain), 1e-12) ** 2)
 
 
-def _smoothed(omega: NDArray, values: NDArray) -> NDArray:
+def _smoothed(omega: np.ndarray, values: np.ndarray) -> np.ndarray:
     """Average values (harmonics, ...) over a band whose width is proportional to the frequency."""
     half_width = np.maximum(np.round(_BAND * omega / (omega[1] - omega[0])), 1).astype(int)
     centre = np.arange(len(omega))
@@ -427,7 +428,7 @@ def _smoothed(omega: NDArray, values: NDArray) -> NDArray:
     return ((running_sum[stop] - running_sum[start]).T / (stop - start)).T
 
 
-def residual_thrust(sample: Sample, rotor: RotorResponse) -> NDArray:
+def residual_thrust(sample: Sample, rotor: RotorResponse) -> np.ndarray:
     """Return amplitudes (harmonics, records) of the thrust less its linear approximation [N]."""
     # `gains` (frequencies, 3) is the linear thrust per unit of the three motions of the sample:
     # nacelle velocity, nacelle pitch rate and blade velocity. The relative wind is the wind less
@@ -452,14 +453,14 @@ class RotorStatistics:
         Duration of one record [s].
     """
 
-    mean: NDArray
-    std: NDArray
-    minima: NDArray
-    maxima: NDArray
-    probability: NDArray
+    mean: np.ndarray
+    std: np.ndarray
+    minima: np.ndarray
+    maxima: np.ndarray
+    probability: np.ndarray
     length: float
 
-    def equivalent_range(self, damage: NDArray, exponent: float) -> NDArray:
+    def equivalent_range(self, damage: np.ndarray, exponent: float) -> np.ndarray:
         """Return the DELs (signals,) at 1 Hz, from the `Sample.damage` (signals, records)."""
         # Joining the records adds cycles between their extremes.
         between = [
@@ -468,7 +469,7 @@ class RotorStatistics:
         ]
         return ((damage @ self.probability + between) / self.length) ** (1 / exponent)
 
-    def deviations(self, duration: float, scale: NDArray) -> tuple[NDArray, NDArray]:
+    def deviations(self, duration: float, scale: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the expected maximum deviations (..., signals) above and below the mean.
 
         A `duration` [s] spans n records, so its maximum has the distribution Fⁿ, where F is that of
@@ -490,7 +491,7 @@ class RotorStatistics:
         return above, below
 
 
-def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorStatistics:
+def rotor_statistics(sample: Sample, weights: np.ndarray | None = None) -> RotorStatistics:
     """Return the mean, standard deviation and extremes of the simulated rotor signals.
 
     `weights` (groups,) are the probabilities of the groups of records, by default equal.
@@ -516,13 +517,13 @@ def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorSta
     )
 
 
-def relative_std_error(sample: Sample) -> NDArray:
+def relative_std_error(sample: Sample) -> np.ndarray:
     """Return the relative standard errors (signals,) of the standard deviations."""
     std = [rotor_statistics(sample, w).std for w in replicate_weights(sample.records.groups)]
     return np.std(std, axis=0) / np.maximum(np.mean(std, axis=0), 1e-300)
 
 
-def tangent_errors(wind: RotorInWind, motion: NDArray, step: float) -> NDArray:
+def tangent_errors(wind: RotorInWind, motion: np.ndarray, step: float) -> np.ndarray:
     """Return how far the rotor in a steady wind departs from its tangent in some records.
 
     `motion` (harmonics, 3, records) holds the amplitudes of nacelle velocity, pitch rate and blade
@@ -542,7 +543,7 @@ def tangent_errors(wind: RotorInWind, motion: NDArray, step: float) -> NDArray:
     return (error / np.where(size > 0, size, np.inf)).max(axis=0)
 
 
-def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:
+def linear_rotor(wind: RotorInWind, omega: np.ndarray) -> tuple[np.ndarray, RotorResponse]:
     """Return the `ROTOR_SIGNALS` in a steady wind, and their linear responses at omega [rad/s]."""
     tangent = wind.tangent  # rotor and controller, linearised about their steady state
     if np.isfinite(tangent.steady).all():

@@ -13,7 +13,6 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 
@@ -31,13 +30,13 @@ class Filter:
         Coefficients of the powers of s, highest first.
     """
 
-    numerator: NDArray
-    denominator: NDArray
+    numerator: np.ndarray
+    denominator: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, numerator=("n",), denominator=("m",))
 
-    def __call__(self, omega: NDArray) -> NDArray:
+    def __call__(self, omega: np.ndarray) -> np.ndarray:
         """Return the frequency response at omega [rad/s]."""
         return np.polyval(self.numerator, 1j * omega) / np.polyval(self.denominator, 1j * omega)
 
@@ -119,16 +118,16 @@ class PitchControl:
     """
 
     speed: float
-    schedule: NDArray
-    proportional: NDArray
-    integral: NDArray
+    schedule: np.ndarray
+    proportional: np.ndarray
+    integral: np.ndarray
     schedule_filter: Filter = PASS
     lowest: float
     highest: float
     fine: float
     rate: float
-    minimum_wind: NDArray
-    minimum_pitch: NDArray
+    minimum_wind: np.ndarray
+    minimum_pitch: np.ndarray
     actuator: Filter = PASS
 
     def __post_init__(self) -> None:
@@ -197,8 +196,8 @@ class TorqueControl:
     constant_power: bool
     rated_power: float
     efficiency: float
-    curve_speed: NDArray
-    curve_torque: NDArray
+    curve_speed: np.ndarray
+    curve_torque: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, curve_speed=("k",), curve_torque=("k",))
@@ -252,8 +251,8 @@ class WindEstimator:
     measured: Filter
     output: Filter
     torque: Filter = PASS
-    pole_wind: NDArray = field(default_factory=lambda: np.zeros(0))
-    pole: NDArray = field(default_factory=lambda: np.zeros(0))
+    pole_wind: np.ndarray = field(default_factory=lambda: np.zeros(0))
+    pole: np.ndarray = field(default_factory=lambda: np.zeros(0))
     radius: float | None = None
     air_density: float | None = None
     inertia: float | None = None
@@ -283,9 +282,9 @@ class MotionFeedback:
     """
 
     rotational: bool = False
-    wind: NDArray = field(default_factory=lambda: np.zeros(1))
-    gain: NDArray = field(default_factory=lambda: np.zeros(1))
-    corner: NDArray = field(default_factory=lambda: np.array([0.0, 1.0]))
+    wind: np.ndarray = field(default_factory=lambda: np.zeros(1))
+    gain: np.ndarray = field(default_factory=lambda: np.zeros(1))
+    corner: np.ndarray = field(default_factory=lambda: np.array([0.0, 1.0]))
     filter: Filter = PASS
 
     def __post_init__(self) -> None:

@@ -11,7 +11,6 @@ from functools import reduce
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.dofs import Dofs, reindex
@@ -57,7 +56,7 @@ class RecordedWind(Force, NonlinearForce):
     disk_wind_std: float | None = None
 
     def __init__(
-        self, turbine: LinearTurbine, record: PeriodicRecord, azimuth: NDArray | float
+        self, turbine: LinearTurbine, record: PeriodicRecord, azimuth: np.ndarray | float
     ) -> None:
         """Prepare the wind loads; `azimuth` [rad] is that of blade 1 at time zero, or a series."""
         self.turbine = turbine
@@ -71,7 +70,7 @@ class RecordedWind(Force, NonlinearForce):
         # The Fourier amplitudes of the rotor-effective wind speed, which `residual` updates.
         self.effective = np.zeros(len(record.omega), complex)
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the Fourier amplitudes (harmonics, dofs + channels) of the wind loads.
 
         `motion` (harmonics, dofs) includes the rotor speed, from which the azimuth follows.
@@ -89,7 +88,7 @@ class RecordedWind(Force, NonlinearForce):
             loads = loads + self.record.amplitudes((phasors @ amplitudes).real)
         return loads
 
-    def _azimuth(self, motion: NDArray) -> NDArray:
+    def _azimuth(self, motion: np.ndarray) -> np.ndarray:
         """Return the azimuth (times,) [rad]: the given series, or else the integrated speed."""
         if isinstance(self.given_azimuth, np.ndarray):
             return np.interp(self.time, self.record.time(WIND_STEP), self.given_azimuth)
@@ -100,7 +99,7 @@ class RecordedWind(Force, NonlinearForce):
         )
 
     @abstractmethod
-    def turbulent(self, motion: NDArray) -> NDArray:
+    def turbulent(self, motion: np.ndarray) -> np.ndarray:
         """Return the loads (harmonics, dofs + channels) of the turbulence alone."""
 
 
@@ -111,10 +110,10 @@ class WindOfInputs(RecordedWind):
         self,
         turbine: LinearTurbine,
         record: PeriodicRecord,
-        azimuth: NDArray | float,
+        azimuth: np.ndarray | float,
         disk_wind_std: float | None,
         spectra: Excitation,
-        inputs: NDArray,
+        inputs: np.ndarray,
     ) -> None:
         """Store the Fourier amplitudes `inputs` (harmonics, inputs) of the wind of `spectra`.
 
@@ -126,7 +125,7 @@ class WindOfInputs(RecordedWind):
         self.spectra = spectra
         self.inputs = inputs
 
-    def turbulent(self, motion: NDArray) -> NDArray:
+    def turbulent(self, motion: np.ndarray) -> np.ndarray:
         """Return the loads (harmonics, dofs + channels), summed over the wind inputs.
 
         This wind does not depend on the `motion`. The call also sets `self.effective`, the wind
@@ -159,7 +158,7 @@ class SimulatedController(Force, NonlinearForce):
 
     rotor: RotorInWind
     linear: RotorResponse
-    means: NDArray
+    means: np.ndarray
     wind: RecordedWind
     dofs: Dofs
     name: str = RotorFeedback.name
@@ -173,7 +172,7 @@ class SimulatedController(Force, NonlinearForce):
         return LinearTerms(stiffness=unit, dynamic_stiffness=terms.dynamic_stiffness)
 
     @cached_property
-    def _gains(self) -> tuple[NDArray, NDArray]:
+    def _gains(self) -> tuple[np.ndarray, np.ndarray]:
         """The nacelle's sensors (harmonics, 3, dofs) and the linear gains (harmonics, signals, 3).
 
         The sensors give nacelle velocity, nacelle pitch rate and blade velocity per unit motion.
@@ -185,7 +184,7 @@ class SimulatedController(Force, NonlinearForce):
         gains[0] = 0.0  # the linear terms do not act on the mean position
         return self.linear.nacelle.sensors(record.omega, self.dofs), gains
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the rotor signals (speed, pitch, ...) less their linear response to the motion.
 
         The solver already has that response in `linear_part`. What remains is the linear response

@@ -21,7 +21,6 @@ import math
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model import fourier
 from fowtio_model.dynamics.excitation import Excitation
@@ -60,13 +59,13 @@ class RandomRecords:
 
     step: float
     count: int
-    waves: NDArray
-    wind: NDArray
-    weights: NDArray | None = None
+    waves: np.ndarray
+    wind: np.ndarray
+    weights: np.ndarray | None = None
     groups: int = 1
 
     @property
-    def omega(self) -> NDArray:
+    def omega(self) -> np.ndarray:
         """Angular frequencies of the harmonics [rad/s]."""
         return fourier.harmonics(self.count, self.step)
 
@@ -76,13 +75,13 @@ class RandomRecords:
         return bool(self.wind.any())
 
     @property
-    def probability(self) -> NDArray:
+    def probability(self) -> np.ndarray:
         """The probability of each record."""
         size = self.wind.shape[1]
         return np.full(size, 1 / size) if self.weights is None else self.weights
 
     @property
-    def within_group(self) -> NDArray:
+    def within_group(self) -> np.ndarray:
         """The probability of each record within its group."""
         return self.groups * self.probability
 
@@ -96,7 +95,7 @@ class RandomRecords:
             weights=self.by_group(self.within_group)[0],
         )
 
-    def by_group(self, values: NDArray) -> NDArray:
+    def by_group(self, values: np.ndarray) -> np.ndarray:
         """Return values (..., records) as (groups, ..., records per group)."""
         return np.moveaxis(values.reshape(*values.shape[:-1], self.groups, -1), -2, 0)
 
@@ -137,7 +136,7 @@ def random_records(
     )
 
 
-def replicate_weights(groups: int) -> NDArray:
+def replicate_weights(groups: int) -> np.ndarray:
     """Return sets of probabilities (replicates, groups), each of which favours one group.
 
     The standard deviation of any smooth statistic over these replicates is its standard error
@@ -148,14 +147,16 @@ def replicate_weights(groups: int) -> NDArray:
     return 1 / groups + (np.eye(groups) - 1 / groups) / np.sqrt(groups - 1)
 
 
-def _wind_amplitudes(harmonics: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
+def _wind_amplitudes(harmonics: np.ndarray, omega: np.ndarray, spectrum: np.ndarray) -> np.ndarray:
     """Return the amplitude of each harmonic; the first is to multiply a standard normal number."""
     variance = fourier.band_integrals(harmonics, omega, spectrum)
     return np.sqrt(np.where(harmonics > 0, 2, 4) * variance)
 
 
 @shared_results(4 * GROUPS)  # every simulation of an analysis has the same phases
-def _phasors(harmonics: int, pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
+def _phasors(
+    harmonics: int, pairs: int, seed: int, group: int
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the phasors (harmonics, records) of wind and of waves, and the weights (records,).
 
     Phasors are the random factors of the Fourier amplitudes. Each `group` number gives an
@@ -171,7 +172,7 @@ def _phasors(harmonics: int, pairs: int, seed: int, group: int) -> tuple[NDArray
     return phasors[wind], phasors[waves], np.repeat(pair_weights / 2, 2)
 
 
-def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray, NDArray]:
+def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[np.ndarray, np.ndarray]:
     """Select records of slow turbulence from many candidates, by stratified importance sampling.
 
     Returns their phasors (slow harmonics, count) and their weights (count,), whose sum is 1.
@@ -196,7 +197,7 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
     return candidates[chosen].T, _calibrated_weights(probability[chosen], record_means)
 
 
-def _candidate_phasors(rng: np.random.Generator, count: int) -> NDArray:
+def _candidate_phasors(rng: np.random.Generator, count: int) -> np.ndarray:
     """Draw the phasors (count, slow harmonics) of candidate records of turbulence."""
     # Each harmonic of a candidate gets one of 256 equally spaced phases.
     unit_circle = np.exp(2j * np.pi * np.arange(256) / 256).astype(np.complex64)
@@ -205,7 +206,7 @@ def _candidate_phasors(rng: np.random.Generator, count: int) -> NDArray:
     return candidates
 
 
-def _calibrated_weights(probability: NDArray, means: NDArray) -> NDArray:
+def _calibrated_weights(probability: np.ndarray, means: np.ndarray) -> np.ndarray:
     """Return weights (records,) of sum 1, with which the records' `means` m have unit variance.
 
     The importance weights 1 / `probability` are multiplied by exp(-λ (m² - 1)). Four limited Newton
@@ -219,7 +220,7 @@ def _calibrated_weights(probability: NDArray, means: NDArray) -> NDArray:
     return weights / weights.sum()
 
 
-def _balanced(errors: NDArray) -> NDArray:
+def _balanced(errors: np.ndarray) -> np.ndarray:
     """Return the index of one proposal in each stratum, such that their errors nearly cancel.
 
     `errors` has the shape (strata, proposals, features). In two sweeps, each stratum in turn takes
@@ -235,7 +236,7 @@ def _balanced(errors: NDArray) -> NDArray:
     return choice
 
 
-def _features(phasors: NDArray) -> NDArray:
+def _features(phasors: np.ndarray) -> np.ndarray:
     """Return measures (records, features) of how far the wind speed strays in candidate records.
 
     The importance sampling ranks and balances the records by them. The records have `phasors`

@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.blocks import Block
 from fowtio_model.conventions import freeze
@@ -67,32 +67,32 @@ class NacelleMotion:
     """
 
     dofs: tuple[str, ...]
-    hub_along_shaft: NDArray
-    pitch: NDArray
-    blades: NDArray
-    wind_gain: NDArray | None = None
-    slip: NDArray | None = None
-    plant: Callable[[NDArray], NDArray] | None = None
-    controller: Callable[[NDArray], NDArray] | None = None
+    hub_along_shaft: np.ndarray
+    pitch: np.ndarray
+    blades: np.ndarray
+    wind_gain: np.ndarray | None = None
+    slip: np.ndarray | None = None
+    plant: Callable[[np.ndarray], np.ndarray] | None = None
+    controller: Callable[[np.ndarray], np.ndarray] | None = None
 
     def __post_init__(self) -> None:
         q = len(self.dofs)
         freeze(self, hub_along_shaft=(q,), pitch=(q,), blades=(q,))
 
-    def output_matrix(self, dofs: Sequence[str]) -> NDArray:
+    def output_matrix(self, dofs: Sequence[str]) -> np.ndarray:
         """Return `hub_along_shaft`, `pitch` and `blades` (3, dofs) per unit of other DOFs."""
         values = np.stack([self.hub_along_shaft, self.pitch, self.blades], axis=1)
         known = dict(zip(self.dofs, values, strict=True))
         return np.array([known.get(dof, np.zeros(3)) for dof in dofs]).reshape(-1, 3).T
 
-    def transformed(self, dofs: tuple[str, ...], motion: NDArray) -> NacelleMotion:
+    def transformed(self, dofs: tuple[str, ...], motion: np.ndarray) -> NacelleMotion:
         """Change to new degrees of freedom, given the old ones per unit of the new (old, new)."""
         names = "hub_along_shaft", "pitch", "blades", "wind_gain", "slip"
         old = {name: getattr(self, name) for name in names}
         new = {name: shape @ motion for name, shape in old.items() if shape is not None}
         return replace(self, dofs=dofs, **new)
 
-    def sensors(self, omega: NDArray, dofs: Sequence[str]) -> NDArray:
+    def sensors(self, omega: np.ndarray, dofs: Sequence[str]) -> np.ndarray:
         """Return nacelle velocity, pitch rate and blade velocity (frequencies, 3, dofs) per DOF."""
         rates = 1j * omega[:, None, None] * self.output_matrix(dofs)
         if self.wind_gain is not None:  # turning into the wind acts like moving upwind
@@ -100,13 +100,13 @@ class NacelleMotion:
         return rates
 
     @cached_by_grid
-    def linear_loop(self, omega: NDArray) -> NDArray:
+    def linear_loop(self, omega: np.ndarray) -> np.ndarray:
         """Return the closed-loop gains (frequencies, signals, 5) of `plant` and `controller`."""
         assert self.plant is not None
         assert self.controller is not None
         return _linear_loop(self.plant(omega), self.controller(omega))
 
-    def axial_wind(self, dofs: Sequence[str], offset: NDArray) -> float:
+    def axial_wind(self, dofs: Sequence[str], offset: np.ndarray) -> float:
         """Return the factor on the wind along the shaft at an offset from the linearisation.
 
         A platform that pitches downwind by θ adds to the tilt τ of the shaft, so the factor is
@@ -150,14 +150,14 @@ class RotorResponse:
         In steady wind, the closed `TangentRotor.loop` from which the responses were computed.
     """
 
-    omega: NDArray
-    to_relative_wind: NDArray
-    to_wind: NDArray
-    to_feedback: NDArray
+    omega: np.ndarray
+    to_relative_wind: np.ndarray
+    to_wind: np.ndarray
+    to_feedback: np.ndarray
     nacelle: NacelleMotion
     nyquist: float | None = None
-    residual_psd: NDArray | None = None
-    mean_change: NDArray | None = None
+    residual_psd: np.ndarray | None = None
+    mean_change: np.ndarray | None = None
     states: Block | None = None
 
     def __post_init__(self) -> None:
@@ -166,7 +166,7 @@ class RotorResponse:
             self, omega=("n",), to_relative_wind=(k, "n"), to_wind=(k, "n"), to_feedback=(k, 2, "n")
         )
 
-    def at(self, omega: NDArray) -> NDArray:
+    def at(self, omega: np.ndarray) -> np.ndarray:
         """Return the `ROTOR_SIGNALS` (frequencies, signals, 5) per unit input, at omega [rad/s].
 
         The five inputs are relative wind, nacelle velocity, pitch rate, wind and generator slip.
@@ -184,17 +184,17 @@ class RotorResponse:
         gains[..., :TO_SLIP] += share * (simulated - gains[..., :TO_SLIP])
         return gains
 
-    def residual_at(self, omega: NDArray) -> NDArray | None:
+    def residual_at(self, omega: np.ndarray) -> np.ndarray | None:
         """Return the `residual_psd` (frequencies, signals, signals) at omega [rad/s]."""
         if self.residual_psd is None:
             return None
         return interpolate(omega, self.omega, self.residual_psd)
 
-    def simulated_share(self, omega: NDArray) -> NDArray:
+    def simulated_share(self, omega: np.ndarray) -> np.ndarray:
         """Return the weight of the simulation against the linear loop at each omega [rad/s]."""
         return 1 / (1 + (omega / (_CROSSOVER * (self.nyquist or np.inf))) ** 4)
 
-    def equations(self, omega: NDArray, dofs: Sequence[str]) -> tuple[NDArray, NDArray]:
+    def equations(self, omega: np.ndarray, dofs: Sequence[str]) -> tuple[np.ndarray, np.ndarray]:
         """Return the `ROTOR_SIGNALS` per unit displacement and wind speed, at omega [rad/s].
 
         Their shapes are (frequencies, signals, dofs) and (frequencies, signals).
@@ -212,7 +212,7 @@ class RotorResponse:
         return per_motion, gains[..., TO_WIND]
 
 
-def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
+def _linear_loop(plant: np.ndarray, controller: np.ndarray) -> np.ndarray:
     """Return the closed-loop response (frequencies, signals, inputs) of a rotor and its controller.
 
     The `ROTOR_SIGNALS` y are rotor speed, blade pitch, generator torque, power and thrust. The
@@ -255,7 +255,7 @@ def mounted_response(response: RotorResponse, frame: Frame) -> RotorResponse:
 
 
 def turbine_with_signals(
-    structure: TurbineStructure, turbine: TurbineMatrices, means: NDArray, torque_ratio: float
+    structure: TurbineStructure, turbine: TurbineMatrices, means: np.ndarray, torque_ratio: float
 ) -> tuple[TurbineMatrices, NacelleMotion]:
     """Apply the signals of thrust and torque to the hub; return the turbine and its nacelle motion.
 

@@ -10,7 +10,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.turbine.control.controller import RotorController, low_pass
 from fowtio_model.turbine.control.tangent import CONTROLS, MEASURED
@@ -34,12 +33,12 @@ class RetunableController:
     """
 
     controller: RotorController
-    omega: NDArray
-    response: NDArray
+    omega: np.ndarray
+    response: np.ndarray
     pitch: float
     wind: float
 
-    def __call__(self, tuned: RotorController) -> NDArray:
+    def __call__(self, tuned: RotorController) -> np.ndarray:
         """Return the `response` with the gains of another controller."""
         old = self._pitch_demand(self.controller)
         # What follows the demand is the same for all gains: the actuator, the delay of the time
@@ -49,7 +48,7 @@ class RetunableController:
         response[:, _PITCH] += per_demand[:, None] * (self._pitch_demand(tuned) - old)
         return response
 
-    def _pitch_demand(self, controller: RotorController) -> NDArray:
+    def _pitch_demand(self, controller: RotorController) -> np.ndarray:
         """Return the demand (frequencies, 4) of PI control and floating feedback per `MEASURED`."""
         law, floating, omega = controller.pitch, controller.floating, self.omega
         assert law is not None

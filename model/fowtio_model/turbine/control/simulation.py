@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.reuse import cached_property, read_only
 from fowtio_model.turbine.aero.dynamic_inflow import DynamicInflow
@@ -92,7 +92,7 @@ class ControlledRotor:
         )
 
     @property
-    def start_winds(self) -> NDArray:
+    def start_winds(self) -> np.ndarray:
         """Wind speeds at which the initial states are tabulated [m/s]."""
         return np.arange(0.5 * self.time_scale, 50.0, 0.5 * self.time_scale)
 
@@ -104,7 +104,7 @@ class ControlledRotor:
         """
         grid = uniform_grid(self.performance, _CELLS)
 
-        def coefficients(rotor: RotorPerformance) -> NDArray:
+        def coefficients(rotor: RotorPerformance) -> np.ndarray:
             return np.stack([rotor.thrust_spline(*grid), rotor.torque_spline(*grid)], axis=-1)
 
         steady = coefficients(self.performance)
@@ -134,11 +134,11 @@ class ControlledRotor:
         )
 
     @cached_property
-    def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:
+    def _operating_curves(self) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         return _steady_guess(self, self.start_winds)
 
     @cached_property
-    def kalman_tables(self) -> dict[float, tuple[NDArray, NDArray]]:
+    def kalman_tables(self) -> dict[float, tuple[np.ndarray, np.ndarray]]:
         """The `kalman_gains` that have been computed, by time step."""
         return {}
 
@@ -161,7 +161,7 @@ class ControlledRotor:
         return rotor
 
     @property
-    def limits(self) -> NDArray:
+    def limits(self) -> np.ndarray:
         """Lower and upper limits (2, signals) that the controller sets to the `ROTOR_SIGNALS`."""
         lower = np.full(5, -np.inf)  # rotor speed, pitch, torque, power and thrust
         upper = np.full(5, np.inf)
@@ -181,18 +181,18 @@ class ControlledRotor:
             upper[pitch] = self.controller.pitch.highest
         return np.array([lower, upper])
 
-    def approximate_state(self, wind: NDArray) -> list[NDArray]:
+    def approximate_state(self, wind: np.ndarray) -> list[np.ndarray]:
         """Return rotor speed, blade pitch and torque near the steady state in each wind [m/s]."""
         return [np.interp(wind, self.start_winds, curve) for curve in self._operating_curves]
 
 
-def uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list[NDArray]:
+def uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list[np.ndarray]:
     """Return tip-speed ratios and pitches [rad] that divide a table into equal cells."""
     axes = performance.tip_speed_ratio, performance.pitch
     return [np.linspace(x[0], x[-1], n + 1) for x, n in zip(axes, cells, strict=True)]
 
 
-def coefficient_table(grid: list[NDArray], values: NDArray) -> time_step.CoefficientTable:
+def coefficient_table(grid: list[np.ndarray], values: np.ndarray) -> time_step.CoefficientTable:
     """Return the table of values (ratios, pitches[, quantities]) on a `uniform_grid`."""
     ratio, pitch = grid
     return time_step.CoefficientTable(
@@ -200,18 +200,18 @@ def coefficient_table(grid: list[NDArray], values: NDArray) -> time_step.Coeffic
     )
 
 
-def _curve(x: ArrayLike = (), y: ArrayLike = (), default: float = 0.0) -> NDArray:
+def _curve(x: ArrayLike = (), y: ArrayLike = (), default: float = 0.0) -> np.ndarray:
     """Return the points (2, k) of a curve, or a constant if there are none."""
     return np.array([x, y] if np.size(x) else [[0.0], [default]], dtype=float)
 
 
-def _even_cells(values: NDArray, otherwise: int) -> int:
+def _even_cells(values: np.ndarray, otherwise: int) -> int:
     """Return the number of cells between evenly spaced values, another number for others."""
     steps = np.diff(values)
     return len(steps) if np.allclose(steps, steps[0], rtol=1e-3) else otherwise
 
 
-def _bilinear(source: Filter, step: float) -> NDArray:
+def _bilinear(source: Filter, step: float) -> np.ndarray:
     """Discretise a filter with a time step [s] by the bilinear (Tustin) transform.
 
     Returns the matrix [[A, B], [C, D]] of x[k + 1] = A x[k] + B u[k] and y[k] = C x[k] + D u[k].
@@ -389,7 +389,7 @@ class RotorStep:
             torque=self._filter(law.torque),
         )
 
-    def start(self, wind: ArrayLike) -> NDArray:
+    def start(self, wind: ArrayLike) -> np.ndarray:
         """Return initial states (states, cases) near the steady state in winds (cases,) [m/s].
 
         Integrators and filters start at their steady values too, which keeps the transient short.
@@ -422,7 +422,7 @@ class RotorStep:
             state[self.wake.row :] = wind * induction
         return state
 
-    def integrate(self, state: NDArray, inputs: NDArray) -> tuple[NDArray, NDArray]:
+    def integrate(self, state: np.ndarray, inputs: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the final states (states, cases) and the `OUTPUTS` (times, outputs, cases).
 
         The inputs (times, 3, cases) are the rotor-effective wind speed along the shaft [m/s], the
@@ -436,9 +436,9 @@ class RotorStep:
         self,
         drivetrain: time_step.RigidDrivetrain,
         wake: time_step.Wake,
-        state: NDArray,
-        inputs: NDArray,
-    ) -> tuple[NDArray, NDArray]:
+        state: np.ndarray,
+        inputs: np.ndarray,
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Run the compiled loop on a copy of the states; return the final states and outputs."""
         # Contiguous, writable arrays match the one signature that Numba has compiled.
         state = np.array(state, float, order="C")
@@ -449,14 +449,14 @@ class RotorStep:
         time_step.integrate(self.law, drivetrain, wake, self.step, state, inputs, outputs, work)
         return state, outputs
 
-    def __call__(self, state: NDArray, *inputs: NDArray) -> tuple[NDArray, NDArray]:
+    def __call__(self, state: np.ndarray, *inputs: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the states and the outputs after one step with three inputs (cases,)."""
         state, outputs = self.integrate(state, np.array([inputs]))
         return state, outputs[0]
 
     def control_at(
-        self, state: NDArray, speed: NDArray, *inputs: NDArray
-    ) -> tuple[NDArray, NDArray]:
+        self, state: np.ndarray, speed: np.ndarray, *inputs: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Advance the controller alone by one step, at given rotor speeds (cases,) [rad/s].
 
         The `inputs` (cases,) are wind speed, nacelle velocity and pitch rate. Returns the next
@@ -473,7 +473,7 @@ class RotorStep:
 
 def steady_state(
     rotor: ControlledRotor, wind: ArrayLike, step: float, duration: float = 400.0
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Simulate a rotor in constant winds until it is steady.
 
     Parameters
@@ -506,7 +506,9 @@ def steady_state(
     return state, outputs[-1]
 
 
-def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+def _steady_guess(
+    rotor: ControlledRotor, wind: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Estimate the steady speed [rad/s], pitch [rad] and torque [N m] at each wind speed [m/s]."""
     performance = rotor.performance
     control = rotor.controller
@@ -543,7 +545,7 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     return speed, pitches[first], torque
 
 
-def _reached_speed(rotor: ControlledRotor, wind: NDArray, ratios: NDArray) -> NDArray:
+def _reached_speed(rotor: ControlledRotor, wind: np.ndarray, ratios: np.ndarray) -> np.ndarray:
     """Return the speed [rad/s] that a rotor with held blades reaches from its initial one.
 
     It speeds up or slows down until the air gives the torque of the curve, or its tip-speed ratio
@@ -564,14 +566,14 @@ def _reached_speed(rotor: ControlledRotor, wind: NDArray, ratios: NDArray) -> ND
     return speeds[rows, np.where(accelerates[rows, start[:, 0]], faster, slower)]
 
 
-def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
+def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[np.ndarray, np.ndarray]:
     """Return the `_steady_kalman_gains`, which all simulations of a rotor share."""
     if step not in rotor.kalman_tables:
         rotor.kalman_tables[step] = read_only(_steady_kalman_gains(rotor, step))
     return rotor.kalman_tables[step]
 
 
-def _steady_kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
+def _steady_kalman_gains(rotor: ControlledRotor, step: float) -> tuple[np.ndarray, np.ndarray]:
     """Return wind speeds [m/s] and the steady gains (winds, 3) of ROSCO's extended Kalman filter.
 
     Its states are the rotor speed, which is measured, the turbulence and the mean wind speed. With
@@ -601,7 +603,9 @@ def _steady_kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, 
     return wind, covariance[:, :, speed] / (covariance[:, speed, speed, None] + sensor_noise)
 
 
-def _estimator_jacobian(rotor: ControlledRotor, wind: NDArray, length_scale: float) -> NDArray:
+def _estimator_jacobian(
+    rotor: ControlledRotor, wind: np.ndarray, length_scale: float
+) -> np.ndarray:
     """Return the state matrices (winds, 3, 3) of the Kalman filter's model in steady winds [m/s].
 
     The states are the rotor speed Ω, the turbulence with its `length_scale` [m], and the mean wind
@@ -627,7 +631,9 @@ def _estimator_jacobian(rotor: ControlledRotor, wind: NDArray, length_scale: flo
     return jacobian
 
 
-def _steady_covariance(transition: NDArray, process_noise: NDArray, sensor_noise: float) -> NDArray:
+def _steady_covariance(
+    transition: np.ndarray, process_noise: np.ndarray, sensor_noise: float
+) -> np.ndarray:
     """Return the predicted covariances P (filters, 3, 3) of Kalman filters that measure state 0.
 
     The Riccati equation P = Aᵀ P (I + G P)⁻¹ A + H is solved by doubling: after k iterations, H is

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.turbine.aero.blade_element import BladeElementRotor, rotor_loads
 from fowtio_model.turbine.aero.performance import RotorPerformance
@@ -97,7 +96,7 @@ class StoppingRotor:
         )
 
 
-def _spline(values: NDArray) -> scipy.interpolate.RectBivariateSpline:
+def _spline(values: np.ndarray) -> scipy.interpolate.RectBivariateSpline:
     return scipy.interpolate.RectBivariateSpline(_RATIOS, _PITCHES, values)
 
 

@@ -11,7 +11,6 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.blocks import Block, connect, numbered
 from fowtio_model.frequencies import cached_by_grid
@@ -63,7 +62,7 @@ class TangentRotor:
         From the `MEASURED` to the `CONTROLS`, with filters, estimator and actuator.
     """
 
-    steady: NDArray
+    steady: np.ndarray
     plant: Block
     controller: Block
 
@@ -119,7 +118,7 @@ class MeanController:
     """
 
     controllers: tuple[Block, ...]
-    weights: NDArray
+    weights: np.ndarray
     wind_factor: float = 1.0
 
     @classmethod
@@ -142,20 +141,22 @@ class MeanController:
         return cls(controllers, weights=np.full(len(winds), 1 / len(winds)), wind_factor=factor)
 
     @cached_by_grid
-    def __call__(self, omega: NDArray) -> NDArray:
+    def __call__(self, omega: np.ndarray) -> np.ndarray:
         """Return the `CONTROLS` (frequencies, 2, 4) per unit of rotor speed and `SENSORS`."""
         gains = np.tensordot(self.weights, [block(omega) for block in self.controllers], 1)
         return gains * [1.0, self.wind_factor, 1.0, 1.0]
 
 
-def _jacobian(function: Callable[[NDArray], NDArray], point: NDArray, size: NDArray) -> NDArray:
+def _jacobian(
+    function: Callable[[np.ndarray], np.ndarray], point: np.ndarray, size: np.ndarray
+) -> np.ndarray:
     """Return central differences of a function of columns, for variables of given sizes."""
     change = np.diag(size * _PERTURBATION)
     above, below = np.hsplit(function(point[:, None] + np.hstack([change, -change])), 2)
     return (above - below) / (2 * np.diag(change))
 
 
-def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
+def _plant(step: RotorStep, steady: np.ndarray, wind: float) -> Block:
     """Linearise the rotor without its controller about steady states (states, 1) in a wind [m/s].
 
     The Jacobian of the rates and outputs with respect to the states (speed, wake) and the inputs
@@ -166,7 +167,7 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
     wake = [step.wake.row, step.wake.row + 1] if has_dynamic_inflow else []
     varied = [ts.SPEED, *wake, ts.PITCH, ts.TORQUE]
 
-    def rates_and_outputs(values: NDArray) -> NDArray:
+    def rates_and_outputs(values: np.ndarray) -> np.ndarray:
         """Evaluate one time step for each column: the varied states, and then the wind speed."""
         state = steady.repeat(values.shape[1], axis=1)
         state[varied] = values[:-1]
@@ -194,7 +195,7 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
     return Block.of(matrix, states, CONTROLS | {"relative_wind": "m/s"}, outputs)
 
 
-def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
+def _sizes(step: RotorStep, steady: np.ndarray) -> np.ndarray:
     """Return a typical magnitude of each state, which scales its finite difference."""
     size = np.maximum(np.abs(steady[:, 0]), 0.1)
     # Torque and estimated turbulence can be zero in the steady state, so they need other scales.
@@ -210,7 +211,7 @@ def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
     return size
 
 
-def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
+def _controller(step: RotorStep, steady: np.ndarray, wind: float) -> Block:
     """Linearise the controller about steady states (states, 1) in a wind [m/s].
 
     The Jacobian of one time step is the matrix [[A, B], [C, D]] in discrete time, from the
@@ -218,7 +219,7 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
     """
     n = step.size  # the first n rows and columns of the Jacobian belong to the states
 
-    def states_and_controls(values: NDArray) -> NDArray:
+    def states_and_controls(values: np.ndarray) -> np.ndarray:
         """Return the next states, pitch and torque, for columns of states and measured inputs."""
         speed, relative_wind, velocity, pitch_rate = values[n:]
         new, _ = step.control_at(values[:n], speed, relative_wind + velocity, velocity, pitch_rate)
@@ -252,7 +253,7 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
     return Block(a=a, b=b, c=c, d=d, states=states, inputs=MEASURED, outputs=CONTROLS)
 
 
-def _substitute_state(matrix: NDArray, k: int) -> NDArray:
+def _substitute_state(matrix: np.ndarray, k: int) -> np.ndarray:
     """Return a discrete system M = [[A, B], [C, D]] in which state k settles without delay.
 
     Its value x_k = Σ M_kj x_j / (1 - M_kk), summed over the other states and the inputs, is
@@ -262,8 +263,8 @@ def _substitute_state(matrix: NDArray, k: int) -> NDArray:
 
 
 def _inverse_bilinear(
-    a: NDArray, b: NDArray, c: NDArray, d: NDArray, step: float
-) -> tuple[NDArray, NDArray, NDArray, NDArray]:
+    a: np.ndarray, b: np.ndarray, c: np.ndarray, d: np.ndarray, step: float
+) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
     """Return the continuous A, B, C and D of a discrete state-space model with a time `step` [s].
 
     This inverts the bilinear (Tustin) transform, by which the filters were discretised.

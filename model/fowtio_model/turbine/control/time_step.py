@@ -19,7 +19,6 @@ from __future__ import annotations
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.compiled import compiled, inlined, kernel, unmanaged
 from fowtio_model.turbine.aero.dynamic_inflow import FEEDTHROUGH
@@ -56,14 +55,14 @@ class CoefficientTable(NamedTuple):
     ratio_step: float
     first_pitch: float
     pitch_step: float
-    values: NDArray  # (ratios, pitches, quantities)
+    values: np.ndarray  # (ratios, pitches, quantities)
 
 
 class DiscreteFilter(NamedTuple):
     """State-space filter of order n, whose states begin at a row of the states."""
 
     row: int
-    matrix: NDArray  # (n + 1, n + 1): [[A, B], [C, D]]
+    matrix: np.ndarray  # (n + 1, n + 1): [[A, B], [C, D]]
 
 
 class RigidDrivetrain(NamedTuple):
@@ -107,7 +106,7 @@ class Estimator(NamedTuple):
     control_step: float
     decay: float  # of the estimated turbulence, per metre of advection
     rotor: AssumedRotor
-    kalman_gains: NDArray  # (k, 3), at multiples of KALMAN_SPACING
+    kalman_gains: np.ndarray  # (k, 3), at multiples of KALMAN_SPACING
     power_coefficient: CoefficientTable
     measured: DiscreteFilter
     output: DiscreteFilter
@@ -119,7 +118,7 @@ class TorqueLaw(NamedTuple):
 
     mode: int
     constant_power: bool
-    curve: NDArray  # (2, k)
+    curve: np.ndarray  # (2, k)
     reference: DiscreteFilter
     speed_per_wind: float
     rated_speed: float
@@ -145,8 +144,8 @@ class PitchLaw(NamedTuple):
     rate: float
     smoother_torque_gain: float
     smoother_pitch_gain: float
-    proportional: NDArray  # (2, k), over the blade pitch
-    integral: NDArray
+    proportional: np.ndarray  # (2, k), over the blade pitch
+    integral: np.ndarray
     schedule: DiscreteFilter
     actuator: DiscreteFilter
     smoother: DiscreteFilter
@@ -156,7 +155,7 @@ class Feedback(NamedTuple):
     """Blade pitch demand due to the nacelle velocity (input 1) or pitch rate (input 2)."""
 
     input: int
-    gain: NDArray  # (2, k), over the wind speed
+    gain: np.ndarray  # (2, k), over the wind speed
     filter: DiscreteFilter
 
 
@@ -166,7 +165,7 @@ class Controller(NamedTuple):
     speed_filter: DiscreteFilter
     notches: DiscreteFilter
     fine_pitch: float
-    minimum_pitch: NDArray  # (2, k), over the wind speed
+    minimum_pitch: np.ndarray  # (2, k), over the wind speed
     torque: TorqueLaw
     feedback: tuple[Feedback, ...]
     pitch: PitchLaw
@@ -180,7 +179,7 @@ def _clip(value: float, lowest: float, highest: float) -> float:
 
 
 @kernel
-def _interpolate(curve: NDArray, x: NDArray, out: NDArray) -> None:
+def _interpolate(curve: np.ndarray, x: np.ndarray, out: np.ndarray) -> None:
     """Write ``np.interp(x, *curve)`` into `out`, for a curve (2, points).
 
     The curve is evaluated as a sum of clipped ramps, one per segment, which needs no search.
@@ -214,7 +213,7 @@ def _interpolate(curve: NDArray, x: NDArray, out: NDArray) -> None:
 
 
 @kernel
-def _ramp(curve: NDArray, k: int) -> tuple[float, float]:
+def _ramp(curve: np.ndarray, k: int) -> tuple[float, float]:
     """Return the width and the slope of segment k of a curve."""
     width = max(curve[_X, k + 1] - curve[_X, k], _NARROWEST)
     return width, (curve[_Y, k + 1] - curve[_Y, k]) / width
@@ -224,10 +223,10 @@ def _ramp(curve: NDArray, k: int) -> tuple[float, float]:
 def _look_up(
     table: CoefficientTable,
     radius: float,
-    speed: NDArray,
-    wind: NDArray,
-    pitch: NDArray,
-    work: NDArray,
+    speed: np.ndarray,
+    wind: np.ndarray,
+    pitch: np.ndarray,
+    work: np.ndarray,
 ) -> None:
     """Interpolate a table bilinearly at the tip-speed ratio and the blade pitch of each case.
 
@@ -258,8 +257,8 @@ def _look_up(
 
 @compiled
 def look_up(
-    table: CoefficientTable, radius: float, speed: NDArray, wind: NDArray, pitch: NDArray
-) -> NDArray:
+    table: CoefficientTable, radius: float, speed: np.ndarray, wind: np.ndarray, pitch: np.ndarray
+) -> np.ndarray:
     """Interpolate a table bilinearly to (quantities, cases). It is constant outside its grid."""
     work = np.empty((table.values.shape[2] + 2, len(wind)))
     _look_up(table, radius, speed, wind, pitch, work)
@@ -268,7 +267,7 @@ def look_up(
 
 @kernel
 def _filter(
-    source: DiscreteFilter, state: NDArray, value: NDArray, out: NDArray, work: NDArray
+    source: DiscreteFilter, state: np.ndarray, value: np.ndarray, out: np.ndarray, work: np.ndarray
 ) -> None:
     """Advance a filter by one step: [x; out] = [[A, B], [C, D]] [x; value].
 
@@ -296,7 +295,7 @@ def _filter(
 
 @kernel
 def _advance_wake(
-    wake: Wake, step: float, state: NDArray, wind: NDArray, out: NDArray, work: NDArray
+    wake: Wake, step: float, state: np.ndarray, wind: np.ndarray, out: np.ndarray, work: np.ndarray
 ) -> None:
     """Advance Øye's dynamic inflow, and write the equivalent wind speed into `out` [m/s].
 
@@ -346,10 +345,10 @@ def _advance_wake(
 def _accelerate(
     rotor: RigidDrivetrain,
     step: float,
-    state: NDArray,
-    wind: NDArray,
-    thrust: NDArray,
-    work: NDArray,
+    state: np.ndarray,
+    wind: np.ndarray,
+    thrust: np.ndarray,
+    work: np.ndarray,
 ) -> None:
     """Advance the rotor speed, and write the thrust [N] into `thrust`.
 
@@ -375,7 +374,7 @@ def _accelerate(
 
 
 @kernel
-def _estimated_sum(rotor: RigidDrivetrain, state: NDArray, out: NDArray) -> None:
+def _estimated_sum(rotor: RigidDrivetrain, state: np.ndarray, out: np.ndarray) -> None:
     """Write the estimated wind speed, mean plus turbulence, into `out`."""
     for c in range(len(out)):
         total = state[ESTIMATED_TURBULENCE, c] + state[ESTIMATED_MEAN, c]
@@ -387,10 +386,10 @@ def _estimate_wind(
     law: Estimator,
     rotor: RigidDrivetrain,
     step: float,
-    state: NDArray,
-    measured: tuple[NDArray, NDArray],
-    out: NDArray,
-    work: NDArray,
+    state: np.ndarray,
+    measured: tuple[np.ndarray, np.ndarray],
+    out: np.ndarray,
+    work: np.ndarray,
 ) -> None:
     """Advance ROSCO's wind speed estimator, and write its estimate into `out` [m/s].
 
@@ -436,7 +435,9 @@ def _estimate_wind(
 
 
 @kernel
-def _correct(gains: NDArray, state: NDArray, wind: NDArray, innovation: NDArray) -> None:
+def _correct(
+    gains: np.ndarray, state: np.ndarray, wind: np.ndarray, innovation: np.ndarray
+) -> None:
     """Add gain times innovation to the three states of the Kalman filter.
 
     They are the rotor speed, the turbulence and the mean wind speed. The `innovation` (cases,) is
@@ -475,7 +476,7 @@ def _switched_share(excess: float, last_excess: float) -> float:
 
 @kernel
 def _reference_speed(
-    law: TorqueLaw, state: NDArray, wind: NDArray, out: NDArray, work: NDArray
+    law: TorqueLaw, state: np.ndarray, wind: np.ndarray, out: np.ndarray, work: np.ndarray
 ) -> None:
     """Write the reference speed of the torque control into `out` [rad/s].
 
@@ -501,7 +502,7 @@ def _reference_speed(
 
 @kernel
 def _optimal_torque(
-    law: TorqueLaw, step: float, state: NDArray, signals: tuple[NDArray, ...], out: NDArray
+    law: TorqueLaw, step: float, state: np.ndarray, signals: tuple[np.ndarray, ...], out: np.ndarray
 ) -> None:
     """Write the torque k Ω² into `out`, with PI control at minimum and rated speed.
 
@@ -536,7 +537,11 @@ def _optimal_torque(
 
 @inlined
 def _control_torque(
-    law: TorqueLaw, step: float, state: NDArray, signals: tuple[NDArray, ...], work: NDArray
+    law: TorqueLaw,
+    step: float,
+    state: np.ndarray,
+    signals: tuple[np.ndarray, ...],
+    work: np.ndarray,
 ) -> None:
     """Advance the generator torque and the electrical power by one step.
 
@@ -595,7 +600,7 @@ def _control_torque(
 
 @inlined
 def _control_pitch(
-    law: PitchLaw, step: float, state: NDArray, signals: tuple[NDArray, ...], work: NDArray
+    law: PitchLaw, step: float, state: np.ndarray, signals: tuple[np.ndarray, ...], work: np.ndarray
 ) -> None:
     """Advance the blade pitch by one step of the gain-scheduled PI control of the rotor speed.
 
@@ -631,7 +636,7 @@ def _control_pitch(
 
 @inlined
 def _smooth_set_points(
-    law: PitchLaw, rated_power: float, state: NDArray, fine: NDArray, work: NDArray
+    law: PitchLaw, rated_power: float, state: np.ndarray, fine: np.ndarray, work: np.ndarray
 ) -> None:
     """Advance the shift of the reference speeds [rad/s] in ROSCO's set-point smoother.
 
@@ -651,10 +656,10 @@ def _control(
     law: Controller,
     rotor: RigidDrivetrain,
     step: float,
-    state: NDArray,
-    inputs: NDArray,
-    estimate: NDArray,
-    work: NDArray,
+    state: np.ndarray,
+    inputs: np.ndarray,
+    estimate: np.ndarray,
+    work: np.ndarray,
 ) -> None:
     """Advance the whole controller by one step, and write its wind speed into `estimate` [m/s].
 
@@ -695,10 +700,10 @@ def integrate(
     rotor: RigidDrivetrain,
     wake: Wake,
     step: float,
-    state: NDArray,
-    inputs: NDArray,
-    out: NDArray,
-    work: NDArray,
+    state: np.ndarray,
+    inputs: np.ndarray,
+    out: np.ndarray,
+    work: np.ndarray,
 ) -> None:
     """Advance the states of wake, rotor and controller through all time steps.
 

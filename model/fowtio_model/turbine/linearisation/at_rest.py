@@ -12,7 +12,6 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS, rotation
 from fowtio_model.dynamics.dofs import platform_rotation
@@ -27,8 +26,8 @@ _HEAVE, _ROTATIONS = 2, slice(3, 6)
 def in_equilibrium(
     turbine: TurbineMatrices,
     support: ConstantMatrices,
-    moves: NDArray,
-    mass_at: Callable[[NDArray], NDArray],
+    moves: np.ndarray,
+    mass_at: Callable[[np.ndarray], np.ndarray],
     gravity: float,
 ) -> TurbineMatrices:
     """Return a turbine without wind loads, linearised about its equilibrium on a support.
@@ -73,7 +72,7 @@ def in_equilibrium(
     return replace(moved, stiffness=stiffness)
 
 
-def _newton_step(stiffness: NDArray, force: NDArray, mass: NDArray) -> NDArray:
+def _newton_step(stiffness: np.ndarray, force: np.ndarray, mass: np.ndarray) -> np.ndarray:
     """Return the displacement that balances a force; motions that nothing restores stay."""
     scale = mass**-0.5  # makes translations and rotations comparable
     step, *_ = np.linalg.lstsq(scale[:, None] * stiffness * scale, scale * force, rcond=1e-8)

@@ -8,7 +8,6 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.dofs import Dofs, reindex
@@ -48,7 +47,7 @@ class Derivatives:
     record: Linearisation
     wind_speed: float
     rounding: float = 0.0
-    locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
+    locked_offset: np.ndarray = field(default_factory=lambda: np.zeros(6))
 
     @cached_property
     def free_dofs(self) -> Dofs:
@@ -66,7 +65,7 @@ class Derivatives:
         return PLATFORM_DOFS + tuple(dof for dof in self.dofs if dof in TOWER_MODES)
 
     @cached_property
-    def free(self) -> NDArray:
+    def free(self) -> np.ndarray:
         """Whether each degree of freedom was linearised."""
         return np.isin(self.dofs, self.free_dofs)
 
@@ -76,26 +75,26 @@ class Derivatives:
         return slice(len(self.dofs), 2 * len(self.dofs))
 
     @cached_property
-    def point(self) -> NDArray:
+    def point(self) -> np.ndarray:
         """The displacements (dofs,) at the operating point."""
         of_states = self.record.state_point[mechanical_dofs(self.record)[1]]
         locked = reindex(self.locked_offset, PLATFORM_DOFS, self.dofs)
         return self.padded_with_locked(of_states) + locked
 
     @cached_property
-    def velocity(self) -> NDArray:
+    def velocity(self) -> np.ndarray:
         """The velocities (dofs,) at the operating point, of platform and tower only."""
         rates = self.padded_with_locked(self.record.state_point[self._rates])
         return rates * np.isin(self.dofs, self.rigid_dofs)
 
     @cached_property
-    def mean_acceleration(self) -> NDArray | None:
+    def mean_acceleration(self) -> np.ndarray | None:
         """The accelerations (dofs,) at the operating point; None if the record lacks them."""
         derivative = self.record.state_derivative
         return None if derivative is None else self.padded_with_locked(derivative[self._rates])
 
     @cached_property
-    def accelerations(self) -> NDArray:
+    def accelerations(self) -> np.ndarray:
         """The derivatives (dofs, columns) of the accelerations."""
         rows = self._columns(self.record.A[self._rates], self.record.B[self._rates])
         return self.padded_with_locked(rows, 0)
@@ -112,7 +111,7 @@ class Derivatives:
         """Whether the nodes of MoorDyn's lines are states of the record."""
         return any(name.startswith("MD") for name in self.record.state_names)
 
-    def padded_with_locked(self, values: NDArray, *axes: int) -> NDArray:
+    def padded_with_locked(self, values: np.ndarray, *axes: int) -> np.ndarray:
         """Return values of the `free_dofs` over all `dofs`, by default along the last axis."""
         return reindex(values, self.free_dofs, self.dofs, *axes)
 
@@ -121,7 +120,7 @@ class Derivatives:
         columns = input_columns(self.record, INPUTS[column])
         return float(self.record.input_point[columns[0]]) if columns else None
 
-    def output(self, channel: str) -> tuple[float, NDArray]:
+    def output(self, channel: str) -> tuple[float, np.ndarray]:
         """Return mean and derivatives (columns,) of an output in its unit; NaN without it."""
         index = output_index(self.record, channel)
         if index is None:
@@ -133,7 +132,7 @@ class Derivatives:
     def _rates(self) -> list[int]:
         return mechanical_dofs(self.record)[2]
 
-    def _columns(self, d_state: NDArray, d_input: NDArray) -> NDArray:
+    def _columns(self, d_state: np.ndarray, d_input: np.ndarray) -> np.ndarray:
         """Arrange rows of A and B, or of C and D, as displacements, velocities and `INPUTS`."""
         _, positions, rates = mechanical_dofs(self.record)
         inputs = [d_input[:, input_columns(self.record, name)[:1]].sum(axis=1) for name in INPUTS]

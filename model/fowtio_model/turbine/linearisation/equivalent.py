@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS, rigid_mass
 from fowtio_model.dynamics.rigid_body import RigidBody
@@ -37,7 +36,7 @@ class TurbineGeometry:
     tilt: float
     cone: float = 0.0
     blades: int = 3
-    accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
+    accelerometer: np.ndarray = field(default_factory=lambda: np.zeros(3))
     tower_fa1: Sequence[float] = _PARABOLA
     tower_fa2: Sequence[float] = _PARABOLA
     tower_ss1: Sequence[float] = _PARABOLA
@@ -80,7 +79,7 @@ class TurbineGeometry:
 
 
 def with_equivalent_masses(
-    structure: TurbineStructure, mass: NDArray, modes: Sequence[str], deflection: NDArray
+    structure: TurbineStructure, mass: np.ndarray, modes: Sequence[str], deflection: np.ndarray
 ) -> TurbineStructure:
     """Fit a linearly tapered tower and a rigid head to a mass matrix by least squares.
 
@@ -121,7 +120,7 @@ def with_equivalent_masses(
     return replace(structure, tower=replace(tower, mass_density=density), nacelle=nacelle)
 
 
-def _fit_mass_matrix(mass: NDArray, basis: NDArray, positive: NDArray) -> NDArray:
+def _fit_mass_matrix(mass: np.ndarray, basis: np.ndarray, positive: np.ndarray) -> np.ndarray:
     """Return the coefficients c of mass ≈ Σ c_k basis_k, by bounded least squares.
 
     `basis` has the shape (coefficients, dofs, dofs). The mask `positive` marks the coefficients
@@ -139,7 +138,7 @@ def _fit_mass_matrix(mass: NDArray, basis: NDArray, positive: NDArray) -> NDArra
     return solution.x / column_norm
 
 
-def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> NDArray:
+def by_symmetry(mass: np.ndarray, free: np.ndarray, structure: TurbineStructure) -> np.ndarray:
     """Return the mass matrix of an upright turbine, with estimates for the locked platform motions.
 
     A linearisation gives `mass` (dofs, dofs) only for the DOFs that the mask `free` (dofs,) marks.
@@ -158,7 +157,7 @@ def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> ND
     return np.where(np.outer(free, free), mass, np.pad(body, (0, len(mass) - 6)))
 
 
-def rigid_body_basis() -> NDArray:
+def rigid_body_basis() -> np.ndarray:
     """Return the matrices (10, 6, 6) of a unit mass, first moments and second moments."""
     first = [(rigid_mass(1.0, axis) - rigid_mass(1.0, -axis)) / 2 for axis in np.eye(3)]
     second = np.zeros((6, 6, 6))

@@ -12,7 +12,6 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import about_axis, point_motion, rotation, skew
 from fowtio_model.dynamics.dofs import Dofs, platform_matrix, platform_rotation
@@ -25,7 +24,7 @@ _SMALL_STEP = 1e-3  # m, which gives the tangent
 _HEAVE, _ROTATIONS = 2, slice(3, 6)
 
 
-def weight_slopes(dofs: Dofs, mass: NDArray, gravity: float) -> NDArray:
+def weight_slopes(dofs: Dofs, mass: np.ndarray, gravity: float) -> np.ndarray:
     """Return the stiffness (dofs, dofs) of a structure's weight in the rotations of its platform.
 
     The weight is -g M e, with the unit heave e. A rotation θ changes the mass matrix by S M - M S,
@@ -40,14 +39,14 @@ def weight_slopes(dofs: Dofs, mass: NDArray, gravity: float) -> NDArray:
 
 def elastodyn_stiffness_error(
     dofs: Dofs,
-    mass: NDArray,
-    acceleration: NDArray,
-    angles: NDArray,
-    free: NDArray,
+    mass: np.ndarray,
+    acceleration: np.ndarray,
+    angles: np.ndarray,
+    free: np.ndarray,
     gravity: float,
     *,
     has_euler_angles: bool,
-) -> NDArray:
+) -> np.ndarray:
     """Return the false stiffness (dofs, dofs) in ElastoDyn's derivatives by the platform's angles.
 
     ElastoDyn turns the structure by ±2°, holds the loads f of the other modules, and solves
@@ -73,7 +72,7 @@ def elastodyn_stiffness_error(
     held_load = mass @ (acceleration + fall)
     axes_at = _euler_rotation if has_euler_angles else rotation
 
-    def accelerations(turned: NDArray) -> NDArray:
+    def accelerations(turned: np.ndarray) -> np.ndarray:
         turn = platform_rotation(dofs, axes_at(turned) @ axes_at(angles).T)
         turned_mass = turn @ mass @ turn.T
         load = held_load - turned_mass @ fall
@@ -87,7 +86,9 @@ def elastodyn_stiffness_error(
     return stiffness
 
 
-def euler_stiffness_error(mass: NDArray, acceleration: NDArray, angles: NDArray) -> NDArray:
+def euler_stiffness_error(
+    mass: np.ndarray, acceleration: np.ndarray, angles: np.ndarray
+) -> np.ndarray:
     """Return the false stiffness (dofs, dofs) of states that are Euler angles, which accelerate.
 
     The angular acceleration is E q'', with the `euler_axes` E and the angles q. A linearisation
@@ -102,7 +103,9 @@ def euler_stiffness_error(mass: NDArray, acceleration: NDArray, angles: NDArray)
     return stiffness
 
 
-def _central_differences(function: Callable[[NDArray], NDArray], angles: NDArray) -> NDArray:
+def _central_differences(
+    function: Callable[[np.ndarray], np.ndarray], angles: np.ndarray
+) -> np.ndarray:
     """Return the slopes (values, 3) of a function of three angles, with ElastoDyn's step."""
     changes = [
         function(angles + step) - function(angles - step) for step in ROTATION_STEP * np.eye(3)
@@ -110,13 +113,13 @@ def _central_differences(function: Callable[[NDArray], NDArray], angles: NDArray
     return np.transpose(changes) / (2 * ROTATION_STEP)
 
 
-def _euler_rotation(angles: NDArray) -> NDArray:
+def _euler_rotation(angles: np.ndarray) -> np.ndarray:
     """Return the axes (3, 3) of a platform that has turned by yaw, pitch and roll in this order."""
     roll, pitch, yaw = angles
     return about_axis(yaw, 2) @ about_axis(pitch, 1) @ about_axis(roll, 0)
 
 
-def map_stiffness_error(mooring: MooringSystem, offset: NDArray) -> NDArray:
+def map_stiffness_error(mooring: MooringSystem, offset: np.ndarray) -> np.ndarray:
     """Return the false stiffness (6, 6) in the derivatives of MAP++ at a platform offset (6,).
 
     MAP++ moves each fairlead alone, by 0.35 % of the water depth. That can slacken a tendon or the
@@ -130,14 +133,14 @@ def map_stiffness_error(mooring: MooringSystem, offset: NDArray) -> NDArray:
     per_motion = point_motion(mooring.position[fairleads]).reshape(-1, 6)
     at_rest = mooring_forces(mooring, offset).force
 
-    def load_changes(step: float) -> NDArray:
+    def load_changes(step: float) -> np.ndarray:
         """Return the change (steps, 6) of the load, whose levers stay as they are."""
         moved = replace(mooring, position=mooring.position + step * unit_steps)
         change = mooring_forces(moved, offset).force - at_rest
         change[:, _ROTATIONS] -= np.cross(step * directions, change[:, :3])
         return change
 
-    def secant(step: float) -> NDArray:
+    def secant(step: float) -> np.ndarray:
         return (load_changes(-step) - load_changes(step)).T / (2 * step) @ per_motion
 
     return secant(MAP_STEP * mooring.depth) - secant(_SMALL_STEP)

@@ -19,7 +19,6 @@ from functools import partial
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 from fowtio_model.environment.wind import MeanWind
@@ -83,7 +82,7 @@ class LinearisedLoads:
     pitch: float
     shear: float
     position: Mapping[str, float]
-    loads: NDArray
+    loads: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, loads=(3, 4))
@@ -106,10 +105,10 @@ class RotorFit:
     """
 
     aerodynamics: Aerodynamics
-    pitches: NDArray
+    pitches: np.ndarray
     frozen_wake: bool
-    errors: NDArray
-    table_errors: NDArray
+    errors: np.ndarray
+    table_errors: np.ndarray
 
 
 def fitted_rotor(
@@ -160,13 +159,13 @@ class _FitProblem:
             solution = self._improved(solution.x)
         return solution
 
-    def _improved(self, start: NDArray) -> scipy.optimize.OptimizeResult:
+    def _improved(self, start: np.ndarray) -> scipy.optimize.OptimizeResult:
         """Return better parameters `x` and their `cost`, with the correction found at `start`."""
         correction = self._correction(start)
         # Unlike in a rigid blade, a prebend straightens a blade that the thrust bends downwind.
         per_prebend = self._correction(start + np.eye(self.size)[_PREBEND]) - correction
 
-        def residuals(parameters: NDArray) -> NDArray:
+        def residuals(parameters: np.ndarray) -> np.ndarray:
             loads = self._rigid_loads(parameters) + correction
             loads += (parameters - start)[_PREBEND] * per_prebend
             of_points = (self._errors(loads) / _TOLERANCES)[~np.isnan(self._given)]
@@ -188,7 +187,7 @@ class _FitProblem:
             max_nfev=_STEPS,
         )
 
-    def result(self, parameters: NDArray) -> RotorFit:
+    def result(self, parameters: np.ndarray) -> RotorFit:
         """Return the rotor of the parameters with its errors."""
         aerodynamics = self._aerodynamics(parameters)
         if _tower_drag(parameters) < _NO_TOWER_DRAG:
@@ -202,17 +201,17 @@ class _FitProblem:
             table_errors=self._table_errors(parameters),
         )
 
-    def _aerodynamics(self, parameters: NDArray) -> Aerodynamics:
+    def _aerodynamics(self, parameters: np.ndarray) -> Aerodynamics:
         shape = Shape(*parameters[:_TOWER])
         return generic_aerodynamics(self.structure, shape, _tower_drag(parameters))
 
-    def _pitches(self, parameters: NDArray) -> NDArray:
+    def _pitches(self, parameters: np.ndarray) -> np.ndarray:
         """Return the blade pitch (points,) of the linearisations [rad]."""
         pitches = self._first_pitches.copy()
         pitches[self._lacks_pitch] += _PITCH_SCATTER * parameters[_TOWER + 1 :]
         return pitches
 
-    def _scales(self, wind: NDArray, speed: NDArray) -> NDArray:
+    def _scales(self, wind: np.ndarray, speed: np.ndarray) -> np.ndarray:
         """Return the usual magnitudes (points, 3, 4) of the loads at wind and rotor speeds.
 
         The loads themselves are no measure, because some of them pass through zero.
@@ -230,24 +229,24 @@ class _FitProblem:
     # --- linearisations ---------------------------------------------------------------------------
 
     @cached_property
-    def _given(self) -> NDArray:
+    def _given(self) -> np.ndarray:
         """The loads (points, 3, 4) of the linearisations."""
         return np.reshape([point.loads for point in self.points], (-1, 3, 4))
 
     @cached_property
-    def _winds(self) -> NDArray:
+    def _winds(self) -> np.ndarray:
         return np.array([point.wind_speed for point in self.points])
 
     @cached_property
-    def _speeds(self) -> NDArray:
+    def _speeds(self) -> np.ndarray:
         return np.array([point.rotor_speed for point in self.points])
 
     @cached_property
-    def _lacks_pitch(self) -> NDArray:
+    def _lacks_pitch(self) -> np.ndarray:
         return np.isnan([point.pitch for point in self.points])
 
     @cached_property
-    def _first_pitches(self) -> NDArray:
+    def _first_pitches(self) -> np.ndarray:
         """The stated blade pitches, and otherwise those at which the usual blade has the thrust."""
         pitches = np.array([point.pitch for point in self.points])
         usual = generic_aerodynamics(self.structure, Shape()).blade_elements(self.structure.rotor)
@@ -258,19 +257,19 @@ class _FitProblem:
             pitches[k] = trials[np.abs(loads.thrust - thrust).argmin()]
         return pitches
 
-    def _errors(self, loads: NDArray) -> NDArray:
+    def _errors(self, loads: np.ndarray) -> np.ndarray:
         """Return the relative errors of loads (points, 3, 4)."""
         scales = self._scales(self._winds, self._speeds)
         # A pitched rotor has a fraction of the usual mean loads, and these set the mean position.
         scales[..., MEAN] = np.fmax(np.abs(self._given[..., MEAN]), 0.3 * scales[..., MEAN])
         return (loads - self._given) / scales
 
-    def _correction(self, parameters: NDArray) -> NDArray:
+    def _correction(self, parameters: np.ndarray) -> np.ndarray:
         """Return the loads (points, 3, 4) of the aeroelastic turbine less the rigid rotor's."""
         loads = self._aeroelastic_loads(self._aerodynamics(parameters), self._pitches(parameters))
         return loads - self._rigid_loads(parameters)
 
-    def _rigid_loads(self, parameters: NDArray) -> NDArray:
+    def _rigid_loads(self, parameters: np.ndarray) -> np.ndarray:
         """Return the loads (points, 3, 4) of the rigid, upright turbine in uniform wind."""
         # `values` (3, points) has wind speed, blade pitch and rotor speed. Each point gets seven
         # variations: none, each of these values raised, and each lowered.
@@ -290,7 +289,7 @@ class _FitProblem:
         derivatives = varied @ signs.T / (2 * steps.T[:, None])
         return np.concatenate([varied[..., :1], derivatives], axis=-1)
 
-    def _aeroelastic_loads(self, aerodynamics: Aerodynamics, pitches: NDArray) -> NDArray:
+    def _aeroelastic_loads(self, aerodynamics: Aerodynamics, pitches: np.ndarray) -> np.ndarray:
         """Return the loads (points, 3, 4) of the turbine as it stands in the linearisations."""
         loads = [
             aeroelastic_loads(
@@ -307,7 +306,7 @@ class _FitProblem:
     # --- rotor table ------------------------------------------------------------------------------
 
     @cached_property
-    def _table_entries(self) -> tuple[NDArray, NDArray]:
+    def _table_entries(self) -> tuple[np.ndarray, np.ndarray]:
         """The rows and columns (entries,) of the table between which a turbine operates.
 
         Above rated wind speed, the power coefficient falls with the cube of the tip-speed ratio.
@@ -323,7 +322,7 @@ class _FitProblem:
         towards_feather = power[rows, best_column:]
         return rows, best_column + np.abs(towards_feather - wanted_power[:, None]).argmin(axis=1)
 
-    def _table_errors(self, parameters: NDArray) -> NDArray:
+    def _table_errors(self, parameters: np.ndarray) -> np.ndarray:
         """Return the errors (2, entries) of thrust and torque, relative to their `_scales`."""
         if (table := self.table) is None:
             return np.zeros((2, 0))
@@ -338,7 +337,7 @@ class _FitProblem:
         return np.stack([thrust_error, torque_error]) / scales.T
 
 
-def _tower_drag(parameters: NDArray) -> float:
+def _tower_drag(parameters: np.ndarray) -> float:
     return USUAL_TOWER_DRAG + _TOWER_DRAG_SCATTER * parameters[_TOWER]
 
 
@@ -349,7 +348,7 @@ def aeroelastic_loads(
     air_density: float,
     *,
     frozen_wake: bool,
-) -> NDArray:
+) -> np.ndarray:
     """Return the `LinearisedLoads.loads` (3, 4) that the blade model has at an operating point."""
     kinematics = Kinematics(structure, (), 0.0, rotor_azimuths(structure.rotor.blades, None))
     position = {**point.position, COORDINATES[PITCH]: point.pitch}

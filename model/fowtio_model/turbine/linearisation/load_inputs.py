@@ -14,7 +14,6 @@ from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import (
     PLATFORM_DOFS,
@@ -60,13 +59,13 @@ class LoadInputs:
         return tuple(dof for dof in self.dofs if dof in TOWER_MODES)
 
     @cached_property
-    def point(self) -> NDArray:
+    def point(self) -> np.ndarray:
         """Operating point (rigid dofs,) of all six platform motions and the tower modes."""
         point = self.record.state_point[mechanical_dofs(self.record)[1]]
         return reindex(point, self.dofs, PLATFORM_DOFS + self.modes)
 
     @cached_property
-    def axes(self) -> NDArray:
+    def axes(self) -> np.ndarray:
         """Axes of the platform as columns (3, 3)."""
         return rotation(self.point[3:6])
 
@@ -87,18 +86,18 @@ class LoadInputs:
         """Return the inputs whose description begins with a regular expression."""
         return input_columns(self.record, pattern)
 
-    def accelerations(self, pattern: str) -> NDArray:
+    def accelerations(self, pattern: str) -> np.ndarray:
         """Return the accelerations (dofs, inputs) per unit of the inputs that `columns` selects."""
         return self.record.B[mechanical_dofs(self.record)[2]][:, self.columns(pattern)]
 
-    def _couples(self, body: str, reaction: str) -> NDArray:
+    def _couples(self, body: str, reaction: str) -> np.ndarray:
         """Return the accelerations (dofs, 3 nodes) by nodal moments that another body reacts."""
         moments = self.accelerations(f"ED {body} [XYZ] moment")
         opposite = self.accelerations(f"ED {reaction} [XYZ] moment")
         return moments - np.tile(opposite, moments.shape[1] // 3)
 
     @cached_property
-    def inverse_mass(self) -> NDArray:
+    def inverse_mass(self) -> np.ndarray:
         """The inverse mass matrix M⁻¹ (dofs, dofs), from the accelerations due to unit load inputs.
 
         The accelerations under a unit load on one DOF alone are a column of M⁻¹. ElastoDyn has such
@@ -139,7 +138,7 @@ class LoadInputs:
         return inverse
 
     @cached_property
-    def mass_rows(self) -> NDArray:
+    def mass_rows(self) -> np.ndarray:
         """The rows (6 + tower modes, dofs) of the mass matrix M for platform and tower.
 
         Their first columns M_r belong to platform and tower, and the others M_b to the rotor. Unit
@@ -162,7 +161,7 @@ class LoadInputs:
         return np.hstack([with_free_rotor - coupling @ of_rotor @ with_free_rotor, coupling])
 
     @cached_property
-    def mass(self) -> NDArray:
+    def mass(self) -> np.ndarray:
         """M (dofs, dofs), whose rows above the tower are combinations of the rotor's equations.
 
         These rows are scaled so that they couple to platform and tower as strongly as the true
@@ -178,7 +177,7 @@ class LoadInputs:
         return np.vstack([self.mass_rows, np.sqrt(of_columns / of_rows)[:, None] * rotor_rows])
 
     @cached_property
-    def added_mass(self) -> NDArray | None:
+    def added_mass(self) -> np.ndarray | None:
         """HydroDyn's infinite-frequency added mass (6, 6).
 
         It is None if members contribute, or unless there is one potential-flow body.
@@ -197,7 +196,7 @@ class LoadInputs:
         return float(np.abs(members[:3]).sum() / 3 / self.mass_rows[0, 0])
 
     @cached_property
-    def body_position(self) -> NDArray | None:
+    def body_position(self) -> np.ndarray | None:
         """The position (3,) of HydroDyn's potential-flow body [m]; None unless it has just one.
 
         The mass matrix is M = S + Tᵀ A T, where T(r) gives the motion of the body at the position
@@ -214,7 +213,7 @@ class LoadInputs:
         of_mesh = self.accelerations(f"HD WAMIT [XYZ] {_ACCELERATION}")[:6]
         scale = np.sqrt(np.outer(np.diag(inverse), np.diag(inverse)))
 
-        def asymmetry(matrix: NDArray) -> NDArray:
+        def asymmetry(matrix: np.ndarray) -> np.ndarray:
             return ((matrix - matrix.T) / scale).ravel()
 
         # A rotation θ moves the body by θ × r = -skew(r) θ.
@@ -227,12 +226,12 @@ class LoadInputs:
         return np.where(np.abs(position) < SAME_POINT, 0.0, position.round(2))
 
     @cached_property
-    def body_mass(self) -> NDArray | None:
+    def body_mass(self) -> np.ndarray | None:
         """The body's added mass (6, 6) at infinite frequency, about `body_position`; or None."""
         return None if self.body_position is None else self._of_body(_ACCELERATION)
 
     @cached_property
-    def body_damping(self) -> NDArray | None:
+    def body_damping(self) -> np.ndarray | None:
         """AddBLin (6, 6) about the `body_position`, without the drag of members; or None."""
         return None if self.body_position is None else self._of_body(r"\w+ velocity")
 
@@ -243,7 +242,7 @@ class LoadInputs:
         return per_velocity.size > 0 and not per_velocity.any()
 
     @cached_property
-    def body_stiffness(self) -> NDArray | None:
+    def body_stiffness(self) -> np.ndarray | None:
         """The sum (6, 6) of hydrostatics and AddCLin about the `body_position`; or None.
 
         The moments per translation are no stiffness: moving the mesh alone gives buoyancy a lever.
@@ -252,16 +251,16 @@ class LoadInputs:
             return None
         return self._of_body("(translation displacement|orientation)")
 
-    def _of_body(self, motion: str) -> NDArray:
+    def _of_body(self, motion: str) -> np.ndarray:
         """Return the `_resistance` (6, 6) of the potential-flow body, about its own point."""
         assert self.body_position is not None
         return move_force(self._resistance("WAMIT", motion).T, self.axes @ self.body_position).T
 
-    def _resistance(self, mesh: str, motion: str) -> NDArray:
+    def _resistance(self, mesh: str, motion: str) -> np.ndarray:
         """Return minus the platform load (6, inputs) per unit motion of a mesh of HydroDyn."""
         return -self.mass_rows[:6] @ self.accelerations(f"HD {mesh} [XYZ] {motion}")
 
-    def mass_above(self, base_height: float) -> NDArray:
+    def mass_above(self, base_height: float) -> np.ndarray:
         """Return the mass matrix (6, 6) of the upright turbine, whatever its support is.
 
         It follows from the outputs of the loads at the tower base, which is at `base_height` [m].
@@ -278,7 +277,7 @@ class LoadInputs:
 
         return _as_rigid_body(measured)
 
-    def _base_loads_per_platform_load(self, base_height: float) -> NDArray:
+    def _base_loads_per_platform_load(self, base_height: float) -> np.ndarray:
         """Return the tower-base loads (6, 6) due to a unit platform load in each column.
 
         The moments are moved from the base at `base_height` [m] to the platform's reference point.
@@ -318,14 +317,14 @@ class LoadInputs:
             tower[mode] = np.linalg.lstsq(powers, shape)[0]
         return tower | self._rotor() | self._accelerometer()
 
-    def _nodes(self, body: str) -> tuple[NDArray, NDArray]:
+    def _nodes(self, body: str) -> tuple[np.ndarray, np.ndarray]:
         """Return the positions (nodes, 3) of a body's nodes and their motion (nodes, modes, 3)."""
         forces = self.mass_rows @ self.accelerations(f"ED {body} [XYZ] force")
         forces = forces.reshape(len(forces), -1, 3).swapaxes(0, 1)
         position = forces[:, [5, 3, 4], [1, 2, 0]]  # the moment of a force f is position × f
         return position @ self.axes, forces[:, 6:] @ self.axes
 
-    def _on_nacelle(self, position: NDArray) -> NDArray:
+    def _on_nacelle(self, position: np.ndarray) -> np.ndarray:
         """Return positions (..., 3) from the deflected tower top, in the axes of the nacelle."""
         slopes = self.mass_rows[6:] @ self.accelerations("ED Nacelle [XYZ] moment") @ self.axes
         return (position - self._nodes("Nacelle")[0][0]) @ rotation(self.point[6:] @ slopes)
@@ -380,7 +379,7 @@ class LoadInputs:
         position = tower_top + _sensor_position(gains_about_top)
         return {"accelerometer": self._on_nacelle(position)}
 
-    def _acceleration_gains(self, outputs: list[int]) -> NDArray:
+    def _acceleration_gains(self, outputs: list[int]) -> np.ndarray:
         """Return accelerometer outputs per unit platform acceleration in its axes, (outputs, 6).
 
         A load input changes these outputs only through the accelerations that it causes. The
@@ -395,7 +394,7 @@ class LoadInputs:
         return gains[:, :6] @ platform_to_fixed_axes
 
 
-def _sensor_position(gains: NDArray) -> NDArray:
+def _sensor_position(gains: np.ndarray) -> np.ndarray:
     """Return the position r (3,) [m] of an accelerometer on a rigid body, by least squares.
 
     With the translational and angular accelerations a and α of the body, the sensor axis d
@@ -407,7 +406,7 @@ def _sensor_position(gains: NDArray) -> NDArray:
     return np.linalg.lstsq(cross_with_direction, angular_gain.ravel(), rcond=1e-3)[0]
 
 
-def _as_rigid_body(measured: NDArray) -> NDArray:
+def _as_rigid_body(measured: np.ndarray) -> np.ndarray:
     """Return the mass matrix (6, 6) of a rigid body from a measured one with NaN in unknown rows.
 
     The moments of inertia are copied. The rest is rebuilt from the mass and its centre, of which

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import matrix_balance
 
 from fowtio_model.conventions import even_angles
@@ -46,7 +46,7 @@ class Groups:
         Indices of the members of each group, in the order of the blades.
     """
 
-    indices: NDArray
+    indices: np.ndarray
     labels: tuple[str, ...]
 
 
@@ -58,7 +58,7 @@ def coordinate_labels(blades: int) -> tuple[str, ...]:
     return tuple(labels + (["differential"] if blades % 2 == 0 else []))
 
 
-def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, NDArray]:
+def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the matrix T₁ from multi-blade coordinates to blades, with its derivatives.
 
     Source: Bir (2008).
@@ -79,7 +79,7 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
     psi = np.asarray(azimuth)[..., None] + even_angles(blades)
     zero = np.zeros_like(psi)
     # Each column is listed as its value, first derivative and second derivative.
-    columns: list[tuple[NDArray, ...]] = [(zero + 1, zero, zero)]
+    columns: list[tuple[np.ndarray, ...]] = [(zero + 1, zero, zero)]
     for k in range(1, (blades - 1) // 2 + 1):
         cos, sin = np.cos(k * psi), np.sin(k * psi)
         columns += [(cos, -k * sin, -(k**2) * cos), (sin, k * cos, -(k**2) * sin)]
@@ -89,7 +89,7 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
     return value, slope, curvature
 
 
-def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups:
+def blade_groups(names: Sequence[str], rotating: np.ndarray, blades: int) -> Groups:
     """Return the groups of rotating signals whose names differ only in the number of the blade.
 
     Parameters
@@ -115,7 +115,7 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
 
 
 def _complete_groups(
-    names: Sequence[str], rotating: NDArray, blades: int
+    names: Sequence[str], rotating: np.ndarray, blades: int
 ) -> tuple[Groups, list[int]]:
     """Group the rotating signals that all blades have, such as RootMyb1, RootMyb2 and RootMyb3.
 
@@ -162,7 +162,7 @@ def state_pairs(record: Linearisation) -> tuple[list[int], list[int]]:
     return positions, [rates[keys[k]] for k in positions]
 
 
-def azimuth_weights(azimuth: ArrayLike, blades: int) -> tuple[NDArray, float]:
+def azimuth_weights(azimuth: ArrayLike, blades: int) -> tuple[np.ndarray, float]:
     """Return the weights that average linearisations at some azimuths [rad] over a revolution.
 
     The weights are equal for equal spacing. Otherwise they are the least-squares weights that
@@ -186,7 +186,7 @@ def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisat
     return multi_blade(records, blades)[0]
 
 
-def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearisation, NDArray]:
+def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearisation, np.ndarray]:
     """Transform linearisations of one operating point to the fixed frame, and average them.
 
     The degree of freedom blade1_flap1 becomes flap1_collective, and "ED RootMyb2, (kN-m)" becomes
@@ -272,7 +272,9 @@ def _require_same_signals(records: Sequence[Linearisation]) -> None:
                 )
 
 
-def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blades: int) -> NDArray:
+def mean_mass(
+    records: Sequence[Linearisation], masses: Sequence[np.ndarray], blades: int
+) -> np.ndarray:
     """Return the mass matrix in multi-blade coordinates, which is the azimuth average of T⁻¹ M T.
 
     `masses` holds M (dofs, dofs) for each record, and T turns multi-blade coordinates into the DOFs
@@ -292,7 +294,7 @@ def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blade
 
 def _state_transformation(
     records: Sequence[Linearisation], states: Groups
-) -> tuple[NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray]:
     """Return T (records, states, states) from fixed to rotating states, and its time derivative.
 
     With T₁ of `blade_matrices`, the displacements of the blades are q = T₁ z in the multi-blade
@@ -316,8 +318,8 @@ def _state_transformation(
 
 
 def _signals(
-    records: Sequence[Linearisation], kind: str, to_blades: NDArray, weights: NDArray
-) -> tuple[Groups, NDArray, dict]:
+    records: Sequence[Linearisation], kind: str, to_blades: np.ndarray, weights: np.ndarray
+) -> tuple[Groups, np.ndarray, dict]:
     """Bring names and operating points of the `kind` "input" or "output" to the fixed frame.
 
     `to_blades` (records, blades, blades) turns multi-blade coordinates into the values of each
@@ -349,7 +351,7 @@ def _signals(
 
 
 def _mean_point(
-    points: Sequence[Sequence[Any]], groups: Groups, to_blades: NDArray, weights: NDArray
+    points: Sequence[Sequence[Any]], groups: Groups, to_blades: np.ndarray, weights: np.ndarray
 ) -> list[Any]:
     """Average operating points (records, signals) in the fixed frame, with `weights` (records,).
 
@@ -363,7 +365,7 @@ def _mean_point(
     return [points[0][k] if np.isnan(mean) else float(mean) for k, mean in enumerate(means)]
 
 
-def periodicity(matrices: NDArray) -> float:
+def periodicity(matrices: np.ndarray) -> float:
     """Return how much state matrices (records, states, states) vary with azimuth, as std / mean.
 
     The Frobenius norm is taken after balancing, so that the units of the states hardly matter.

@@ -15,7 +15,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.reuse import cached_property
 from fowtio_model.turbine.linearisation.derivatives import WIND
@@ -44,12 +43,12 @@ class MeanLoads:
     """
 
     separation: Separation
-    damping: NDArray
-    wind_force: NDArray
-    support_force: NDArray | None
+    damping: np.ndarray
+    wind_force: np.ndarray
+    support_force: np.ndarray | None
 
     @cached_property
-    def model(self) -> NDArray:
+    def model(self) -> np.ndarray:
         """The modelled loads (dofs, terms), without the elastic forces.
 
         The three terms are the constant load, the load per unit thrust and that per unit torque.
@@ -67,7 +66,7 @@ class MeanLoads:
         return np.column_stack([constant, hub.thrust_row, hub.torque_row])
 
     @cached_property
-    def accelerations(self) -> NDArray:
+    def accelerations(self) -> np.ndarray:
         """The accelerations (dofs, terms) at the operating point, linear in thrust and torque.
 
         The three terms are the constant, the part per unit thrust and that per unit torque. If the
@@ -93,7 +92,7 @@ class MeanLoads:
         accelerations[moving] = np.linalg.solve(mass[np.ix_(moving, moving)], force[moving])
         return accelerations
 
-    def _tower_elastic_load(self) -> NDArray:
+    def _tower_elastic_load(self) -> np.ndarray:
         """Return K q (tower modes,), with the tower's elastic stiffness K and mean deflection q."""
         files = self.separation.files
         tower = slice(6, len(files.rigid_dofs))
@@ -104,7 +103,7 @@ class MeanLoads:
             elastic = elastic - self.separation.weight_stiffness[6:]
         return elastic @ files.point[tower]
 
-    def _load_on_support(self) -> tuple[NDArray, NDArray]:
+    def _load_on_support(self) -> tuple[np.ndarray, np.ndarray]:
         """Return Y₀ (6,) and M_s (6, 6) of the tower's load Y = Y₀ + M_s a on the platform.
 
         By Newton's law for the support (platform, water and moorings), M_s is its mass and Y₀ is
@@ -174,7 +173,7 @@ class MeanLoads:
         hub_acceleration = hub.thrust_row @ acceleration
         return (hub.axis @ force - shaft_force) / hub_acceleration
 
-    def _gust_response(self) -> tuple[NDArray, float]:
+    def _gust_response(self) -> tuple[np.ndarray, float]:
         """Return the accelerations (dofs,) and the axial shaft force [N] per m/s of wind.
 
         If the files lack the wind input, an upwind velocity of the platform takes its place.
@@ -204,7 +203,7 @@ class MeanLoads:
         return (files.wind_speed * d_wind + files.record.rotor_speed * d_speed) / 2
 
     @cached_property
-    def _base_loads(self) -> NDArray:
+    def _base_loads(self) -> np.ndarray:
         """The modelled tower-base loads Y = F - M a (6, terms), linear in thrust and torque."""
         separation = self.separation
         return separation.to_base @ (self.model - separation.mass @ self.accelerations)[:6]
@@ -256,7 +255,7 @@ class MeanLoads:
         return next(filter(np.isfinite, candidates), np.nan)
 
     @cached_property
-    def balance(self) -> NDArray:
+    def balance(self) -> np.ndarray:
         """The turbine's external loads (6,) from Newton's law for the floater; NaN if unknown.
 
         They are the inertia of turbine and platform at the operating point, less `support_force`:
@@ -269,7 +268,7 @@ class MeanLoads:
         inertia = separation.mass[:6] @ acceleration + separation.support_mass @ acceleration[:6]
         return inertia - self.support_force
 
-    def force(self, thrust: float, torque: float, balanced: NDArray) -> NDArray:
+    def force(self, thrust: float, torque: float, balanced: np.ndarray) -> np.ndarray:
         """Return the generalised forces (dofs,) at the operating point, elastic forces included.
 
         They are F = M a + (Y, 0) at a thrust [N] and torque [N m], with the turbine's mass M, its

@@ -19,7 +19,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 from scipy.linalg import eig
 
 from fowtio_model.describe import brief_repr
@@ -48,16 +47,16 @@ class NamedModes:
     """
 
     names: tuple[str, ...]
-    frequency: NDArray
-    damping_ratio: NDArray
+    frequency: np.ndarray
+    damping_ratio: np.ndarray
     dofs: tuple[str, ...]
-    shape: NDArray
-    left: NDArray
+    shape: np.ndarray
+    left: np.ndarray
 
     __repr__ = brief_repr
 
 
-def state_space_modes(record: Linearisation, periodic: NDArray) -> tuple[NamedModes, NDArray]:
+def state_space_modes(record: Linearisation, periodic: np.ndarray) -> tuple[NamedModes, np.ndarray]:
     """Return the structural modes of an azimuth-averaged linearisation, and how much each varies.
 
     The variation (modes,) is the largest relative change of an eigenvalue among the `periodic`
@@ -116,8 +115,8 @@ def _family(dof: str) -> str:
 
 
 def _participation(
-    dofs: Sequence[str], shape: NDArray, left: NDArray, speed: float
-) -> tuple[list[str], NDArray]:
+    dofs: Sequence[str], shape: np.ndarray, left: np.ndarray, speed: float
+) -> tuple[list[str], np.ndarray]:
     """Return the mode name that each DOF suggests, and its participation factors (dofs, modes).
 
     A factor is the complex product of the `left` and the right eigenvector (`shape`). If the rotor
@@ -140,7 +139,7 @@ def _participation(
 
 
 def _names(
-    dofs: Sequence[str], shape: NDArray, left: NDArray, frequency: NDArray, speed: float
+    dofs: Sequence[str], shape: np.ndarray, left: np.ndarray, frequency: np.ndarray, speed: float
 ) -> tuple[str, ...]:
     """Give each mode a distinct name, such that the sum of the participation factors is largest.
 
@@ -171,7 +170,7 @@ def _names(
 
 
 def _reassign_generator_score(
-    score: NDArray, dofs: Sequence[str], families: Sequence[str], above_1p: NDArray
+    score: np.ndarray, dofs: Sequence[str], families: Sequence[str], above_1p: np.ndarray
 ) -> None:
     """Change the `score` (dofs, modes) in place, so that the generator scores only below 1P.
 
@@ -191,7 +190,7 @@ def _reassign_generator_score(
     score[generator] = ~above_1p * (score[generator] + edgewise_score)
 
 
-def correlation(one: NamedModes, other: NamedModes) -> NDArray:
+def correlation(one: NamedModes, other: NamedModes) -> np.ndarray:
     """Return the MAC (modes of one, modes of other) on their common degrees of freedom."""
     _, a, b = np.intersect1d(one.dofs, other.dofs, return_indices=True)
     cross = (one.left[a].T @ other.shape[b]) * (one.shape[a].T @ other.left[b])
@@ -239,7 +238,7 @@ def named_by_track(points: Sequence[NamedModes]) -> list[NamedModes]:
 
 def _successor_scores(
     points: Sequence[NamedModes], ends: Sequence[_TrackedMode], modes: NamedModes
-) -> NDArray:
+) -> np.ndarray:
     """Return the score (tracks, modes) of new modes as the successors of each track.
 
     `ends` locates the last mode of each track among the operating `points`. The score is the MAC

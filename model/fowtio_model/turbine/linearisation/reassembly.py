@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.dynamics.dofs import Dofs
 from fowtio_model.dynamics.force import ConstantMatrices, widen
@@ -80,12 +79,12 @@ class PairedMode(NamedTuple):
         The model's mode φ, and the row ψ for which ψ K φ = ω² and ψ B φ = 2 ζ ω.
     """
 
-    squared_frequency: NDArray
-    decay: NDArray
-    shape: NDArray
-    projection: NDArray
+    squared_frequency: np.ndarray
+    decay: np.ndarray
+    shape: np.ndarray
+    projection: np.ndarray
 
-    def share(self, matrix: NDArray) -> float:
+    def share(self, matrix: np.ndarray) -> float:
         """Return what a stiffness (dofs, dofs) adds to ω², or a damping to 2 ζ ω."""
         return float((self.projection @ matrix @ self.shape).real)
 

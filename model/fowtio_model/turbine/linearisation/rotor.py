@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS, skew
 from fowtio_model.dynamics.dofs import reindex
@@ -48,7 +47,7 @@ class FreeRotor:
 
     turbine: TurbineMatrices
     structure: TurbineStructure
-    torque_derivative: NDArray
+    torque_derivative: np.ndarray
     generator_torque: float
     thrust: float
 
@@ -62,7 +61,7 @@ class FreeRotor:
         return rotor_frame(self.structure, self._rigid.dofs, self._rigid.point)
 
     @cached_property
-    def _shaft_row(self) -> NDArray:
+    def _shaft_row(self) -> np.ndarray:
         """The row (dofs,) whose product with generalised forces is the balancing generator torque.
 
         It selects the generator's equation of the statically condensed turbine (`_rigid`). That
@@ -179,7 +178,7 @@ class FreeRotor:
         stiffness[equations, column("generator_torque")] = reaction - d_torque
         return replace(loaded, stiffness=stiffness)
 
-    def _without_generator(self) -> tuple[TurbineMatrices, NDArray]:
+    def _without_generator(self) -> tuple[TurbineMatrices, np.ndarray]:
         """Eliminate the generator's DOF at constant angular momentum about the shaft.
 
         The generator then turns against the roll of the nacelle and the vibration of the rotor, and
@@ -210,7 +209,7 @@ class FreeRotor:
         return free.with_dofs(others), np.delete(controls, generator, axis=1)
 
 
-def _blade_load_per_thrust(turbine: TurbineMatrices, thrust_per_wind: float) -> NDArray:
+def _blade_load_per_thrust(turbine: TurbineMatrices, thrust_per_wind: float) -> np.ndarray:
     """Return the generalised force (dofs,) that a unit thrust adds to its load on the hub.
 
     The thrust loads the DOFs above the tower, such as the blade modes, as a gust of the same thrust
@@ -245,7 +244,9 @@ def performance_through(
     weight = 1 / np.maximum(distance_squared, 1e-9) ** 2
     weight /= weight.sum(axis=0)
 
-    def corrected(name: str, spline: scipy.interpolate.RectBivariateSpline, arm: float) -> NDArray:
+    def corrected(
+        name: str, spline: scipy.interpolate.RectBivariateSpline, arm: float
+    ) -> np.ndarray:
         """Return the corrected table (ratios, pitches) of the "thrust" or "torque" coefficient C.
 
         The load is ½ ρ A U² arm C, and `spline` interpolates the original table.
@@ -274,7 +275,7 @@ def performance_through(
     )
 
 
-def _subdivided(grid: NDArray) -> NDArray:
+def _subdivided(grid: np.ndarray) -> np.ndarray:
     """Return a grid in which each interval is divided into `_FINER` equal ones."""
     fractional_index = np.arange((len(grid) - 1) * _FINER + 1) / _FINER
     return np.interp(fractional_index, np.arange(len(grid)), grid)
@@ -282,7 +283,7 @@ def _subdivided(grid: NDArray) -> NDArray:
 
 def _coefficient_and_slopes(
     point: RotorDerivatives, load: str, scale: float, ratio: float
-) -> tuple[float, NDArray]:
+) -> tuple[float, np.ndarray]:
     """Return the coefficient C of the `load` "thrust" or "torque", and (∂C/∂λ, ∂C/∂pitch).
 
     The load is `scale` times C. The scale is proportional to the square of the wind speed U, and

@@ -22,7 +22,6 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import move_force, rotation, skew
 from fowtio_model.reuse import cached_property
@@ -61,8 +60,8 @@ class _KnownForces(NamedTuple):
     """
 
     column: int
-    selection: NDArray
-    expected: NDArray
+    selection: np.ndarray
+    expected: np.ndarray
     error: float
 
 
@@ -83,9 +82,9 @@ class Separation:
 
     files: Derivatives
     structure: TurbineStructure
-    mass: NDArray
-    mass_slopes: NDArray
-    support_mass: NDArray
+    mass: np.ndarray
+    mass_slopes: np.ndarray
+    support_mass: np.ndarray
 
     @cached_property
     def hub(self) -> RotorFrame:
@@ -93,34 +92,36 @@ class Separation:
         return rotor_frame(self.structure, self.files.dofs, self.files.point)
 
     @cached_property
-    def to_base(self) -> NDArray:
+    def to_base(self) -> np.ndarray:
         """The matrix (6, 6) that turns a load on the platform into the tower-base outputs."""
         axes = np.kron(np.eye(2), rotation(self.files.point[3:6]))
         return move_force(axes, [0.0, 0.0, self.structure.tower.base_height]).T
 
     @cached_property
-    def base_outputs(self) -> tuple[NDArray, NDArray]:
+    def base_outputs(self) -> tuple[np.ndarray, np.ndarray]:
         """Tower-base loads (6,) and their derivatives (6, columns) in SI units; NaN if missing."""
         means, derivatives = zip(*map(self.files.output, TOWER_BASE_LOADS), strict=True)
         return KILO * np.array(means), KILO * np.array(derivatives)
 
     @cached_property
-    def measured(self) -> NDArray:
+    def measured(self) -> np.ndarray:
         """Whether each tower-base load (6,) is an output and belongs to a free motion."""
         return np.isfinite(self.base_outputs[0]) & self.files.free[:6]
 
-    def with_outputs(self, load: NDArray, outputs: NDArray, components: NDArray) -> NDArray:
+    def with_outputs(
+        self, load: np.ndarray, outputs: np.ndarray, components: np.ndarray
+    ) -> np.ndarray:
         """Return platform loads (6, ...) in which some components are the tower-base outputs."""
         at_base = self.to_base @ load
         at_base[components] = outputs[components]
         return np.linalg.solve(self.to_base, at_base)
 
-    def unmeasured(self, load: NDArray) -> NDArray:
+    def unmeasured(self, load: np.ndarray) -> np.ndarray:
         """Return the part of platform loads (6, ...) that the outputs do not measure."""
         return self.with_outputs(load, np.zeros_like(load), self.measured)
 
     @cached_property
-    def forces(self) -> NDArray:
+    def forces(self) -> np.ndarray:
         """The derivatives (dofs, columns) of the turbine's forces F = M a + (Y, 0).
 
         The columns are the displacements, velocities and inputs of the linearisation files. M is
@@ -146,17 +147,17 @@ class Separation:
         forces[:6] += self.with_outputs(base_load, output_slopes, self.measured)
         return forces
 
-    def inertial_stiffness(self, acceleration: NDArray) -> NDArray:
+    def inertial_stiffness(self, acceleration: np.ndarray) -> np.ndarray:
         """Return the slopes (rigid dofs, tower modes) of the inertia forces M a."""
         return np.einsum("ijk,j->ik", self.mass_slopes, acceleration[: len(self.mass_slopes)])
 
     @cached_property
-    def weight_stiffness(self) -> NDArray:
+    def weight_stiffness(self) -> np.ndarray:
         """The stiffness (rigid dofs, tower modes) of the turbine's weight."""
         return self.structure.gravity * self.mass_slopes[:, _HEAVE]
 
     @cached_property
-    def _bending_loads(self) -> NDArray:
+    def _bending_loads(self) -> np.ndarray:
         """The expected platform loads (6, tower modes) per tower deflection, without aerodynamics.
 
         Elastic forces are internal, so the load changes only because the deflection moves mass.
@@ -171,7 +172,7 @@ class Separation:
         return -(self.weight_stiffness + self.inertial_stiffness(acceleration))[:6]
 
     @cached_property
-    def _scale(self) -> NDArray:
+    def _scale(self) -> np.ndarray:
         """Factors (rigid dofs,) that make translations and rotations comparable."""
         return np.sqrt(np.diag(self.mass)[: len(self.mass_slopes)])
 
@@ -222,7 +223,9 @@ class Separation:
         mass[:rigid, :rigid] += np.tensordot(change, basis, 1)
         return replace(self, mass=mass)
 
-    def _fit_equations(self, known: _KnownForces, basis: NDArray) -> tuple[NDArray, NDArray]:
+    def _fit_equations(
+        self, known: _KnownForces, basis: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return A (equations, changes) and b of the equations A c = b for a change of the mass.
 
         The change δM = Σ c_k basis_k must bring the forces F of one displacement, which causes the
@@ -252,7 +255,9 @@ class Separation:
             yield from self._translation_conditions(to_base, sizes)
         yield from self._bending_conditions(to_base, sizes)
 
-    def _translation_conditions(self, to_base: NDArray, sizes: NDArray) -> Iterator[_KnownForces]:
+    def _translation_conditions(
+        self, to_base: np.ndarray, sizes: np.ndarray
+    ) -> Iterator[_KnownForces]:
         """Yield the conditions that surge, sway and heave change no force on the turbine.
 
         They apply to the `measured` tower-base loads and to the first tower modes. `to_base`
@@ -288,7 +293,7 @@ class Separation:
         swept_area = np.pi * self.structure.rotor.diameter**2 / 4
         return _SHEAR * swept_area * self.files.wind_speed**2 / self.structure.hub_height
 
-    def _bending_conditions(self, to_base: NDArray, sizes: NDArray) -> Iterator[_KnownForces]:
+    def _bending_conditions(self, to_base: np.ndarray, sizes: np.ndarray) -> Iterator[_KnownForces]:
         """Yield the conditions that each tower mode loads the platform with its `_bending_loads`.
 
         `to_base` (6, rigid dofs) turns generalised forces into tower-base loads. `sizes` has the
@@ -302,7 +307,7 @@ class Separation:
             expected = np.pad(load, (0, mode_count))
             yield _KnownForces(column, selection, expected, _BENDING_ERROR * sizes[column])
 
-    def _mass_basis(self) -> NDArray:
+    def _mass_basis(self) -> np.ndarray:
         """Return the admissible changes (changes, rigid dofs, rigid dofs) of the mass matrix.
 
         The rigid DOFs are the platform motions and tower modes. The changes are the ten parameters
@@ -320,7 +325,7 @@ class Separation:
         return np.array(basis) / sizes[:, None, None]
 
     @cached_property
-    def stiffness(self) -> NDArray:
+    def stiffness(self) -> np.ndarray:
         """The derivatives -∂F/∂q (dofs, dofs), with less rounding error for the tower modes.
 
         A bending tower gives a light support large accelerations, whose inertia forces almost
@@ -348,7 +353,7 @@ class Separation:
         return -forces
 
 
-def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
+def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> np.ndarray:
     """Return the stiffness (dofs, 6) of a turbine in uniform wind along x to platform motions.
 
     A translation changes no force. To a turbine that is rotated by θ, gravity and the wind U appear
@@ -377,7 +382,7 @@ def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
     return stiffness
 
 
-def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
+def is_turbine_mass(mass: np.ndarray, top_height: float) -> bool:
     """Return whether a mass matrix can be that of a tower with its rotor-nacelle assembly.
 
     Added mass differs between surge and heave, and a platform lowers the centre of mass, which
@@ -392,7 +397,7 @@ def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
     return bool(0.4 < height < 1.05 and 0 < gyration_squared < 0.3)
 
 
-def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) -> NDArray:
+def estimated_rotor_damping(total: np.ndarray, wind_force: np.ndarray, radius: float) -> np.ndarray:
     """Estimate the rotor's part of the `total` damping (6, 6), which has unknown platform dampers.
 
     A surge velocity acts like a change of the wind, whose load per m/s is `wind_force` (6,). With
@@ -422,7 +427,7 @@ def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) 
 
 
 def is_rotor_damping(
-    damping: NDArray, thrust_slope: float, hub_height: float, free: NDArray
+    damping: np.ndarray, thrust_slope: float, hub_height: float, free: np.ndarray
 ) -> bool:
     """Return whether a damping matrix (6, 6) can be that of a rotor alone, in the `free` motions.
 

@@ -19,7 +19,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.turbine.linearisation.state_space import RATE, Linearisation
 from fowtio_model.turbine.linearisation.turbine import input_columns, mechanical_dofs
@@ -75,7 +74,7 @@ def with_rigid_hull(record: Linearisation) -> Linearisation:
 
 
 def hull_modes(
-    record: Linearisation, turbine_mass: NDArray, hull_mass: NDArray
+    record: Linearisation, turbine_mass: np.ndarray, hull_mass: np.ndarray
 ) -> BaseModes | None:
     """Return the modes of the free hull that loads at the tower base excite.
 
@@ -135,8 +134,8 @@ def hull_modes(
 
 
 def _ritz_vectors(
-    flexibility: NDArray, static_shape: NDArray, static_force: NDArray
-) -> tuple[NDArray, NDArray]:
+    flexibility: np.ndarray, static_shape: np.ndarray, static_force: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
     """Return Ritz vectors Ψ of unit stiffness and their elastic forces K Ψ, both (modes, vectors).
 
     The first block is the static deformation (modes, loads) with its elastic force. Each further
@@ -149,7 +148,7 @@ def _ritz_vectors(
     return _of_unit_stiffness(np.hstack(shapes), np.hstack(forces))
 
 
-def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray]:
+def _of_unit_stiffness(shape: np.ndarray, force: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return independent combinations of shapes Ψ and of their forces K Ψ, with Ψᵀ K Ψ = I.
 
     Both have one column for each shape. Combinations with hardly any strain energy are dropped.
@@ -163,7 +162,9 @@ def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray
     return shape @ weights, force @ weights
 
 
-def _uncoupled(motion: NDArray, mass: NDArray, damping: NDArray, modal_mass: float) -> BaseModes:
+def _uncoupled(
+    motion: np.ndarray, mass: np.ndarray, damping: np.ndarray, modal_mass: float
+) -> BaseModes:
     """Combine deflection shapes of the hull into natural modes with a given modal mass [kg].
 
     The shapes have the matrices `mass` and `damping` (shapes, shapes), and the stiffness K = I.

@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import PLATFORM_DOFS, freeze
 from fowtio_model.turbine.structure.turbine import PitchInput, TurbineMatrices
@@ -45,15 +44,15 @@ class TurbineTable:
     """
 
     dofs: tuple[str, ...]
-    wind_speed: NDArray
-    rotor_speed: NDArray
-    blade_pitch: NDArray
-    mass: NDArray
-    damping: NDArray
-    stiffness: NDArray
-    force: NDArray
-    point: NDArray
-    wind_force: NDArray
+    wind_speed: np.ndarray
+    rotor_speed: np.ndarray
+    blade_pitch: np.ndarray
+    mass: np.ndarray
+    damping: np.ndarray
+    stiffness: np.ndarray
+    force: np.ndarray
+    point: np.ndarray
+    wind_force: np.ndarray
     source: str = ""
 
     def __post_init__(self) -> None:

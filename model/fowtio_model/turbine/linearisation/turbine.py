@@ -14,7 +14,6 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import freeze
 from fowtio_model.turbine.linearisation.mbc import azimuth_average, quasi_static
@@ -49,11 +48,11 @@ class SecondOrder:
     """
 
     dofs: tuple[str, ...]
-    mass: NDArray
-    damping: NDArray
-    stiffness: NDArray
-    wind_force: NDArray | None
-    point: NDArray
+    mass: np.ndarray
+    damping: np.ndarray
+    stiffness: np.ndarray
+    wind_force: np.ndarray | None
+    point: np.ndarray
     rotor_speed: float
 
     def __post_init__(self) -> None:
@@ -110,7 +109,7 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
     )
 
 
-def euler_axes(angles: NDArray) -> NDArray:
+def euler_axes(angles: np.ndarray) -> np.ndarray:
     """Return the rotation rates (3, 3) about fixed axes per unit rate of roll, pitch and yaw."""
     _, pitch, yaw = map(float, angles)
     cos, sin = math.cos(yaw), math.sin(yaw)
@@ -169,7 +168,7 @@ def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisat
     return replace(mean, state_derivative=np.where(elastic, 0.0, derivative))
 
 
-def second_order(record: Linearisation, mass: NDArray) -> SecondOrder:
+def second_order(record: Linearisation, mass: np.ndarray) -> SecondOrder:
     """Return the mass, damping and stiffness matrices of a linearisation in the fixed frame.
 
     Its state matrix holds only -M⁻¹ K and -M⁻¹ B, so the `mass` M (dofs, dofs) must be given.

@@ -12,13 +12,13 @@ Source: Jonkman (2003), section 3.2 (deflection and shortening of a blade).
 
 from __future__ import annotations
 
-from numpy.typing import NDArray
+import numpy as np
 
 from fowtio_model.compiled import kernel, unmanaged
 
 
 @kernel
-def _modal_sum(per_mode: NDArray, point: int, row: int, deflection: NDArray) -> float:
+def _modal_sum(per_mode: np.ndarray, point: int, row: int, deflection: np.ndarray) -> float:
     """Return one row of a matrix (points, rows, modes) times the deflections (modes,)."""
     return (
         per_mode[point, row, 0] * deflection[0]
@@ -29,13 +29,13 @@ def _modal_sum(per_mode: NDArray, point: int, row: int, deflection: NDArray) -> 
 
 @unmanaged
 def locate_points(
-    apex: NDArray,
-    axes: NDArray,
-    deflection: NDArray,
-    unbent: NDArray,
-    modes: tuple[NDArray, NDArray, NDArray],
-    position: NDArray,
-    slope: NDArray,
+    apex: np.ndarray,
+    axes: np.ndarray,
+    deflection: np.ndarray,
+    unbent: np.ndarray,
+    modes: tuple[np.ndarray, np.ndarray, np.ndarray],
+    position: np.ndarray,
+    slope: np.ndarray,
 ) -> None:
     """Find the positions of the points, and the slopes of the blade there.
 
@@ -74,14 +74,14 @@ def locate_points(
 
 @unmanaged
 def add_resultants(
-    force: NDArray,
-    position: NDArray,
-    axes: NDArray,
-    deflection: NDArray,
-    unbent: NDArray,
-    modes: tuple[NDArray, NDArray, NDArray],
-    wrench: NDArray,
-    modal: NDArray,
+    force: np.ndarray,
+    position: np.ndarray,
+    axes: np.ndarray,
+    deflection: np.ndarray,
+    unbent: np.ndarray,
+    modes: tuple[np.ndarray, np.ndarray, np.ndarray],
+    wrench: np.ndarray,
+    modal: np.ndarray,
 ) -> None:
     """Add the resultants of the global forces (blades, points, 3) [N] on each blade.
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze
 from fowtio_model.interpolation import interpolate
@@ -35,9 +35,9 @@ class BladeModes:
         Integral of the product of slopes up to the point, by which the axis shortens [1/m].
     """
 
-    shape: NDArray
-    slope: NDArray
-    shortening: NDArray
+    shape: np.ndarray
+    slope: np.ndarray
+    shortening: np.ndarray
 
     @classmethod
     def rigid(cls, count: int) -> BladeModes:
@@ -69,12 +69,12 @@ class Blade:
 
     root_radius: float
     length: float
-    twist: NDArray
-    stiffness_flap: NDArray
-    stiffness_edge: NDArray
-    modes: NDArray
-    damping_ratio: NDArray
-    stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(3))
+    twist: np.ndarray
+    stiffness_flap: np.ndarray
+    stiffness_edge: np.ndarray
+    modes: np.ndarray
+    damping_ratio: np.ndarray
+    stiffness_tuner: np.ndarray = field(default_factory=lambda: np.ones(3))
     modes_with_data: tuple[str, ...] = BLADE_MODES
 
     def __post_init__(self) -> None:
@@ -82,7 +82,7 @@ class Blade:
         freeze(self, damping_ratio=(3,), stiffness_tuner=(3,))
 
     @cached_property
-    def _curvature(self) -> NDArray:
+    def _curvature(self) -> np.ndarray:
         """Curvature (elements, modes) of the untwisted modes at the midpoints [1/m²]."""
         count = len(self.twist)
         return polynomial(self.modes, (np.arange(count) + 0.5) / count, 2) / self.length**2
@@ -102,7 +102,7 @@ class Blade:
         edge = np.stack([sin, cos], axis=1)
         curvature = np.stack([flap, flap, edge], axis=2) * self._curvature[:, None]
 
-        def integral(values: NDArray) -> NDArray:
+        def integral(values: np.ndarray) -> np.ndarray:
             """Integrate midpoint values from the root to the root, each midpoint and the tip."""
             total = np.cumsum(values * step, axis=0)
             return np.concatenate([0 * total[:1], total - values * step / 2, total[-1:]])
@@ -117,7 +117,9 @@ class Blade:
             shortening=interpolate(radius, nodes, integral(products)),
         )
 
-    def clamped_frequencies(self, radius: NDArray, mass: NDArray) -> tuple[NDArray, NDArray]:
+    def clamped_frequencies(
+        self, radius: np.ndarray, mass: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return the natural frequencies (modes,) [rad/s] of the polynomials, and the true ones.
 
         Both hold for the untwisted blade at rest, without tuners. The true ones follow from the
@@ -141,7 +143,9 @@ class Blade:
             assumed += list(np.sqrt(np.sort(squares).clip(0.0)))
         return np.array(assumed), np.array(true)
 
-    def elastic_matrices(self, radius: NDArray, mass: NDArray) -> tuple[NDArray, NDArray]:
+    def elastic_matrices(
+        self, radius: np.ndarray, mass: np.ndarray
+    ) -> tuple[np.ndarray, np.ndarray]:
         """Return stiffness [N/m] and damping [N s/m] (modes, modes) of the blade at rest.
 
         K_ij = ∫ EI φ_i'' φ_j'' dr, without coupling between flapwise and edgewise modes. As in

@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.catalogue import definition
 from fowtio_model.conventions import PLATFORM_DOFS
@@ -71,17 +70,17 @@ class TurbineChannels:
     """
 
     names: tuple[str, ...]
-    selection: NDArray
-    heights: NDArray
-    transfer: NDArray
-    transfer_slopes: NDArray
+    selection: np.ndarray
+    heights: np.ndarray
+    transfer: np.ndarray
+    transfer_slopes: np.ndarray
 
     @property
     def units(self) -> tuple[str, ...]:
         """SI units."""
         return tuple(definition(name).unit for name in self.names)
 
-    def below(self, height: float) -> NDArray:
+    def below(self, height: float) -> np.ndarray:
         """Return which channels (channels, 1) belong to sections below a height [m]."""
         return ((self.heights <= height) & np.isfinite(self.heights))[:, None]
 
@@ -143,7 +142,7 @@ def turbine_channels(
     )
 
 
-def _blade_selection(state: MeanState) -> tuple[tuple[str, ...], NDArray]:
+def _blade_selection(state: MeanState) -> tuple[tuple[str, ...], np.ndarray]:
     """Return the names of the blade channels and their weights (channels, generalised loads).
 
     Each blade quantity has three generalised loads: its collective, cosine and sine part. They give
@@ -172,7 +171,7 @@ def matrix_loads(
     *,
     tower: bool,
     all_components: bool,
-) -> tuple[TurbineChannels, LinearLoads, NDArray]:
+) -> tuple[TurbineChannels, LinearLoads, np.ndarray]:
     """Return channels, linear loads and wind loads of a turbine that is known only as matrices.
 
     The structure with a rigid rotor gives the inertia and the weight in each section. All other
@@ -214,7 +213,7 @@ def matrix_loads(
     platform_rows = np.eye(6, len(state.kinematics.load_names))
     below = structural.combined(channels.selection - channels.transfer @ platform_rows)
 
-    def with_channels(matrix: NDArray, correction: NDArray) -> NDArray:
+    def with_channels(matrix: np.ndarray, correction: np.ndarray) -> np.ndarray:
         whole_load = channels.transfer @ matrix[:6]
         return np.vstack([matrix, whole_load + reindex(correction, COORDINATES, rigid_dofs)])
 
@@ -253,7 +252,7 @@ def rigid_rotor_kinematics(
 
 def _drag_below(
     channels: TurbineChannels, turbine: TurbineMatrices, structure: TurbineStructure
-) -> NDArray:
+) -> np.ndarray:
     """Return the load (channels,) of the tower drag below each section, per N of the whole drag.
 
     The drag is uniform along the tower. A section does not carry the part below it, which must

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import (
     PLATFORM_DOFS,
@@ -174,7 +174,7 @@ def turbine_contribution(turbine: TurbineMatrices) -> ConstantMatrices:
     )
 
 
-def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tuple[str, ...]:
+def constrained_dofs(free: Sequence[str], point: np.ndarray, offset: np.ndarray) -> tuple[str, ...]:
     """Return the locked platform DOFs that must stay in the equations, held by stiff springs.
 
     The DOFs that are not named in `free` are locked: at the `point` (3,) [m] of the platform, they
@@ -191,7 +191,7 @@ def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tu
 
 
 def constraint_contribution(
-    dofs: Sequence[str], point: NDArray, offset: NDArray, mass: NDArray
+    dofs: Sequence[str], point: np.ndarray, offset: np.ndarray, mass: np.ndarray
 ) -> ConstantMatrices:
     """Return stiff springs that hold the motions `dofs` of a point (3,) at an offset (6,).
 

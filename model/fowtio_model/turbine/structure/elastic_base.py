@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 from scipy.linalg import block_diag
 
 from fowtio_model.conventions import PLATFORM_DOFS
@@ -36,13 +35,13 @@ class TowerBase:
     """
 
     modes: Dofs
-    motion: NDArray
+    motion: np.ndarray
 
-    def transformation(self, dofs: Dofs) -> NDArray:
+    def transformation(self, dofs: Dofs) -> np.ndarray:
         """Return the matrix (dofs, dofs + modes) that adds the hull modes to the base motion."""
         return np.hstack([np.eye(len(dofs)), reindex(self.motion, PLATFORM_DOFS, dofs, 0)])
 
-    def to_turbine_dofs(self, dofs: Dofs) -> NDArray:
+    def to_turbine_dofs(self, dofs: Dofs) -> np.ndarray:
         """Return the matrix (dofs, dofs) from `dofs` with the hull modes to the turbine's."""
         return np.eye(len(dofs)) + reindex(
             reindex(self.motion, PLATFORM_DOFS, dofs, 0), self.modes, dofs
@@ -100,10 +99,10 @@ class BaseModes:
         In the water, without the turbine [rad/s, -].
     """
 
-    motion: NDArray
+    motion: np.ndarray
     modal_mass: float
-    frequency: NDArray
-    damping_ratio: NDArray
+    frequency: np.ndarray
+    damping_ratio: np.ndarray
 
     @property
     def base(self) -> TowerBase:
@@ -166,41 +165,41 @@ class TurbineOnHull:
         )
 
     @property
-    def wind_loads(self) -> NDArray:
+    def wind_loads(self) -> np.ndarray:
         """The loads (dofs + channels, 4) per unit of the wind inputs."""
         return self.load_transformation @ self.on_rigid_base.wind_loads
 
     @property
-    def wind_forces(self) -> NDArray:
+    def wind_forces(self) -> np.ndarray:
         """The generalised forces (dofs, 4) per unit of the wind inputs."""
         return self.motion_transformation.T @ self.on_rigid_base.wind_forces
 
     @property
-    def pitch_derivative(self) -> NDArray:
+    def pitch_derivative(self) -> np.ndarray:
         """The loads (dofs + channels,) per radian of blade pitch."""
         return self.load_transformation @ self.on_rigid_base.pitch_derivative
 
     @property
-    def periodic(self) -> tuple[NDArray, NDArray]:
+    def periodic(self) -> tuple[np.ndarray, np.ndarray]:
         """Orders and complex amplitudes (orders, dofs + channels) of the periodic loads."""
         orders, amplitudes = self.on_rigid_base.periodic
         return orders, amplitudes @ self.load_transformation.T
 
-    def lag(self, omega: NDArray) -> NDArray:
+    def lag(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag loads (frequencies, dofs + channels, dofs) per unit motion."""
         return self.load_transformation @ self.on_rigid_base.lag(omega) @ self.motion_transformation
 
-    def wind_lag(self, omega: NDArray) -> NDArray:
+    def wind_lag(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag loads (frequencies, dofs + channels, 4) per unit wind input."""
         return self.load_transformation @ self.on_rigid_base.wind_lag(omega)
 
-    def cyclic_pitch_loads(self, omega: NDArray) -> NDArray:
+    def cyclic_pitch_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, dofs + channels, 2) per radian of the cyclic pitch."""
         return self.load_transformation @ self.on_rigid_base.cyclic_pitch_loads(omega)
 
     def excitation(
         self,
-        omega: NDArray,
+        omega: np.ndarray,
         seas: Sequence[SeaState],
         wind: WindState | None,
         headings: Sequence[float] | None = None,
@@ -232,18 +231,20 @@ class ResidualOnHull(Force, NonlinearForce):
         # The matrix (dofs, dofs + modes) that adds the hull modes to the motion of the tower base.
         self.motion_transformation = base.transformation(force.dofs)
 
-    def residual(self, motion: NDArray) -> NDArray:
+    def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, dofs + channels) of a motion (frequencies, dofs)."""
         loads = self.force.residual(motion @ self.motion_transformation.T)
         self.instants = self.force.instants
         forces, channels = np.hsplit(loads, [len(self.motion_transformation)])
         return np.hstack([forces @ self.motion_transformation, channels])
 
-    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+    def final_channels(self, motion: np.ndarray) -> dict[str, np.ndarray]:
         """See `NonlinearForce.final_channels`."""
         return self.force.final_channels(motion @ self.motion_transformation.T)
 
-    def change_at(self, instants: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
+    def change_at(
+        self, instants: np.ndarray, position: np.ndarray, velocity: np.ndarray
+    ) -> np.ndarray:
         """Return the change (instants, dofs) of the residual; see `NonlinearForce.change_at`."""
         to_base = self.motion_transformation
         return self.force.change_at(instants, position @ to_base.T, velocity @ to_base.T) @ to_base

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import (
     PLATFORM_DOFS,
@@ -42,7 +42,7 @@ class Frame:
     heading: float = 0.0
 
     @property
-    def axes(self) -> NDArray:
+    def axes(self) -> np.ndarray:
         """Its axes as columns (3, 3)."""
         return turn_about_z(self.heading)[:3, :3]
 
@@ -51,11 +51,11 @@ class Frame:
         """The platform's frame as seen from this one."""
         return Frame(tuple(self.local(np.zeros(3))), -self.heading)
 
-    def local(self, point: ArrayLike) -> NDArray:
+    def local(self, point: ArrayLike) -> np.ndarray:
         """Return the coordinates (..., 3) in this frame of points in the platform's frame."""
         return np.subtract(point, self.position) @ self.axes
 
-    def motion(self, local_dofs: Sequence[str], dofs: Sequence[str] | None = None) -> NDArray:
+    def motion(self, local_dofs: Sequence[str], dofs: Sequence[str] | None = None) -> np.ndarray:
         """Return the motion (local_dofs, dofs) of this frame per unit motion of the platform.
 
         DOFs other than the six rigid-body motions are the same in both. The platform's `dofs`
@@ -96,7 +96,7 @@ def with_platform(dofs: Sequence[str]) -> Dofs:
     return tuple(dict.fromkeys((*PLATFORM_DOFS, *dofs)))
 
 
-def displaced_point(position: NDArray, offset: NDArray) -> tuple[NDArray, NDArray]:
+def displaced_point(position: np.ndarray, offset: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the six motions of a point (3,) at a finite offset (6,), and their Jacobian (6, 6)."""
     arm = attitude(offset[3:]) @ position
     jacobian = np.eye(6)

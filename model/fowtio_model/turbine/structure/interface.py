@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from typing import Self
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.describe import brief_repr
 from fowtio_model.dynamics.excitation import Excitation, input_spectra
@@ -83,11 +82,11 @@ class LinearTurbine(ABC):
 
     @property
     @abstractmethod
-    def wind_loads(self) -> NDArray:
+    def wind_loads(self) -> np.ndarray:
         """Loads (dofs + channels, 4) per unit wind input, without lags, at constant signals."""
 
     @property
-    def heel(self) -> NDArray:
+    def heel(self) -> np.ndarray:
         """Roll, pitch and yaw (3,) of the platform about which it is linearised [rad]."""
         return np.zeros(3)
 
@@ -116,7 +115,7 @@ class LinearTurbine(ABC):
         """The share of the time in which gusts give a parked or idling blade negative damping."""
         return 0.0
 
-    def gust_cumulants(self, omega: NDArray) -> dict[str, NDArray]:
+    def gust_cumulants(self, omega: np.ndarray) -> dict[str, np.ndarray]:
         """Return by channel the third and fourth cumulants (2,) of parked or idling blades.
 
         They are due to the gusts on a grid of frequencies [rad/s].
@@ -149,40 +148,40 @@ class LinearTurbine(ABC):
         return tuple(dof for dof in self.dofs if dof not in RIGID_ROTOR_DOFS)
 
     @property
-    def wind_forces(self) -> NDArray:
+    def wind_forces(self) -> np.ndarray:
         """The generalised forces (dofs, 4) per unit of the wind inputs."""
         return self.matrices.wind_inputs.T
 
     @property
-    def periodic(self) -> tuple[NDArray, NDArray]:
+    def periodic(self) -> tuple[np.ndarray, np.ndarray]:
         """Orders and complex loads (orders, dofs + channels) over the azimuth of blade 1."""
         return np.zeros(0, int), np.zeros((0, len(self.wind_loads)), complex)
 
-    def lag(self, omega: NDArray) -> NDArray:
+    def lag(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag loads (frequencies, dofs + channels, dofs) per unit motion."""
         return np.zeros((len(omega), *self.loads.mass.shape), complex)
 
-    def wind_lag(self, omega: NDArray) -> NDArray:
+    def wind_lag(self, omega: np.ndarray) -> np.ndarray:
         """Return the lag loads (frequencies, dofs + channels, 4) per unit wind input."""
         return np.zeros((len(omega), *self.wind_loads.shape), complex)
 
-    def wind_at_rotor_speeds(self, omega: NDArray, levels: NDArray) -> NDArray:
+    def wind_at_rotor_speeds(self, omega: np.ndarray, levels: np.ndarray) -> np.ndarray:
         """Return factors (levels, frequencies) on wind spectra at deviations of the rotor speed."""
         return np.ones((len(levels), len(omega)))
 
     @property
-    def pitch_derivative(self) -> NDArray:
+    def pitch_derivative(self) -> np.ndarray:
         """Loads (dofs + channels,) per radian of blade pitch; the matrices need `controls`."""
         assert self.matrices.controls is not None
         force = self.matrices.controls.force
         return np.append(force, self.channels.transfer @ force[:6])
 
     @property
-    def cyclic_pitch_wind(self) -> NDArray:
+    def cyclic_pitch_wind(self) -> np.ndarray:
         """The rotor-effective wind speed (2,) [m/s] per radian of cosine and sine pitch."""
         return np.zeros(2)
 
-    def cyclic_pitch_loads(self, omega: NDArray) -> NDArray:
+    def cyclic_pitch_loads(self, omega: np.ndarray) -> np.ndarray:
         """Return the loads (frequencies, dofs + channels, 2) per radian of cosine and sine pitch.
 
         Only a turbine that `loads_blades` has them; others raise ValueError.
@@ -191,7 +190,7 @@ class LinearTurbine(ABC):
 
     def excitation(
         self,
-        omega: NDArray,
+        omega: np.ndarray,
         seas: Sequence[SeaState],
         wind: WindState | None,
         headings: Sequence[float] | None = None,
@@ -233,7 +232,7 @@ class MatrixTurbine(LinearTurbine):
         return rigid_rotor_kinematics(self.matrices, self.structure, self.sections)
 
     @cached_property
-    def _channels_and_loads(self) -> tuple[TurbineChannels, LinearLoads, NDArray]:
+    def _channels_and_loads(self) -> tuple[TurbineChannels, LinearLoads, np.ndarray]:
         """The `channels`, `loads` and `wind_loads`, which are computed together."""
         return matrix_loads(
             self.matrices,
@@ -254,6 +253,6 @@ class MatrixTurbine(LinearTurbine):
         return self._channels_and_loads[1]
 
     @property
-    def wind_loads(self) -> NDArray:
+    def wind_loads(self) -> np.ndarray:
         """The loads (dofs + channels, 4) per unit of the wind inputs."""
         return self._channels_and_loads[2]

@@ -24,7 +24,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.compiled import stacked
 from fowtio_model.conventions import (
@@ -115,7 +115,7 @@ class Kinematics:
     structure: TurbineStructure
     dofs: tuple[str, ...]
     heading: float
-    azimuth: NDArray
+    azimuth: np.ndarray
     sections: tuple[float, ...] = ()
     turning_tower: bool = False
     blade_channels: tuple[str, ...] = ROOT_CHANNELS
@@ -151,7 +151,7 @@ class Kinematics:
         return slice(self.section_rows.stop, None)
 
     @cached_property
-    def heights(self) -> NDArray:
+    def heights(self) -> np.ndarray:
         """Heights (sections,) of the tower base, the yaw bearing and the sections [m]."""
         tower = self.structure.tower
         return np.array([tower.base_height, tower.top_height, *self.sections])
@@ -162,7 +162,7 @@ class Kinematics:
         return tower_modes(self.structure.tower, TOWER_MODES)
 
     @cached_property
-    def tower_axes(self) -> tuple[NDArray, NDArray]:
+    def tower_axes(self) -> tuple[np.ndarray, np.ndarray]:
         """The directions (4, 3) in which the tower modes bend, and their amplitudes (4, 4).
 
         The amplitudes are per unit of the four tower coordinates, which lie along and across the
@@ -178,7 +178,7 @@ class Kinematics:
         return wind_axes.T[axis_of_mode], np.eye(4)
 
     @cached_property
-    def tower_points(self) -> tuple[NDArray, NDArray, NDArray, NDArray]:
+    def tower_points(self) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
         """How points on the tower's axis move with the four tower coordinates q.
 
         The points are the structural nodes, followed by the `heights` at which section loads are
@@ -217,7 +217,7 @@ class Kinematics:
         return height, translation, angle, sinking
 
     @cached_property
-    def tower_shares(self) -> NDArray:
+    def tower_shares(self) -> np.ndarray:
         """The share (nodes, rows) of each tower element in the rigid displacement of each row.
 
         A row is a generalised load. The virtual displacement for a platform load moves the whole
@@ -234,19 +234,19 @@ class Kinematics:
         return shares
 
     @cached_by_grid
-    def blade_modes(self, radius: NDArray) -> BladeModes:
+    def blade_modes(self, radius: np.ndarray) -> BladeModes:
         """Return the modes at distances (points,) from the apex [m]; zero for rigid blades."""
         blade = self.structure.blade
         return BladeModes.rigid(len(radius)) if blade is None else blade.modes_at(radius)
 
     @cached_property
-    def derivative(self) -> NDArray:
+    def derivative(self) -> np.ndarray:
         """The matrix (azimuths, azimuths) that differentiates periodic values by the azimuth."""
         count = len(self.azimuth)
         orders = np.fft.rfftfreq(count, 1 / count)[:, None]
         return np.fft.irfft(1j * orders * np.fft.rfft(np.eye(count), axis=0), count, axis=0)
 
-    def shares(self, azimuth: NDArray) -> NDArray:
+    def shares(self, azimuth: np.ndarray) -> np.ndarray:
         """Return weights (instants, blades, azimuths) that interpolate periodic values to a blade.
 
         The values are known at the equally spaced `self.azimuth`, and the interpolation is
@@ -258,7 +258,7 @@ class Kinematics:
         # The weights are an impulse at that angle, whose harmonic k is exp(-i k angle).
         return np.fft.irfft(np.exp(-1j * angle[..., None] * np.arange(count // 2 + 1)), count)
 
-    def azimuth_derivative(self, values: NDArray) -> NDArray:
+    def azimuth_derivative(self, values: np.ndarray) -> np.ndarray:
         """Return the derivative of values (poses, azimuths, ...) by the azimuth."""
         return (self.derivative @ values.reshape(*values.shape[:2], -1)).reshape(values.shape)
 
@@ -282,7 +282,7 @@ class Pose:
         Modal deflections of the blade [m].
     """
 
-    def __init__(self, kinematics: Kinematics, coordinates: NDArray) -> None:
+    def __init__(self, kinematics: Kinematics, coordinates: np.ndarray) -> None:
         """Follow the chain of bodies from the platform to the blade root."""
         self.kinematics = kinematics
         self.coordinates = coordinates
@@ -328,16 +328,16 @@ class Pose:
         """The mass points of the blade."""
         return BladePoints(self, self.kinematics.structure.rotor.node_radius)
 
-    def on_nacelle(self, position: ArrayLike) -> NDArray:
+    def on_nacelle(self, position: ArrayLike) -> np.ndarray:
         """Return positions (poses, 3) of a point (3,) in nacelle axes from the tower top [m]."""
         return self.top + self.nacelle @ np.asarray(position)
 
-    def on_last_section(self, position: ArrayLike) -> NDArray:
+    def on_last_section(self, position: ArrayLike) -> np.ndarray:
         """Return positions (poses, 3) of a point (3,) in the axes of the last of the `heights`."""
         axes = self.platform @ rotation(self._section_slopes[:, -1])
         return self._section_centres[:, -1] + axes @ np.asarray(position)
 
-    def _bent_tower(self) -> tuple[NDArray, NDArray, NDArray]:
+    def _bent_tower(self) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
         """Return the geometry of the bent tower at the `tower_points`.
 
         Returns
@@ -364,13 +364,13 @@ class Pose:
         points += self.origin[:, None]
         return points, section_slopes, sinking
 
-    def _bending(self, points: slice | int) -> NDArray:
+    def _bending(self, points: slice | int) -> np.ndarray:
         """Return the translation (poses, ..., 3, 4) of `tower_points` per mode in platform axes."""
         bending = self.kinematics.tower_points[1][points]
         return bending - _UP[:, None] * self._sinking[:, points, None]
 
     @cached_property
-    def nacelle_rows(self) -> NDArray:
+    def nacelle_rows(self) -> np.ndarray:
         """The virtual motion (poses, rows, 6) of the nacelle for each generalised load (row).
 
         Each is a twist: the translation at the global origin, followed by the rotation. For a
@@ -397,7 +397,7 @@ class Pose:
         return twists
 
     @cached_property
-    def rotor_rows(self) -> NDArray:
+    def rotor_rows(self) -> np.ndarray:
         """Virtual twists (poses, rows, 6) of the hub."""
         twists = self.nacelle_rows.copy()
         shaft = _twists(self.shaft, self.apex)
@@ -406,7 +406,7 @@ class Pose:
         return twists
 
     @cached_property
-    def tower_rows(self) -> NDArray:
+    def tower_rows(self) -> np.ndarray:
         """Virtual displacements (poses, points, rows, 3) of the tower nodes.
 
         A row is one generalised load, which is the work of the forces on its virtual displacement.
@@ -422,12 +422,12 @@ class Pose:
         motion[:, :, TOWER] = (self.platform[:, None] @ self._bending(nodes)).mT
         return motion
 
-    def nacelle_loads(self, position: NDArray, force: NDArray) -> NDArray:
+    def nacelle_loads(self, position: np.ndarray, force: np.ndarray) -> np.ndarray:
         """Return the loads (poses, rows) of forces on the nacelle at positions, both (poses, 3)."""
         wrench = np.concatenate(np.broadcast_arrays(force, np.cross(position, force)), axis=-1)
         return (self.nacelle_rows @ wrench[..., None])[..., 0]
 
-    def nacelle_motion(self, position: NDArray, dofs: Sequence[str]) -> NDArray:
+    def nacelle_motion(self, position: np.ndarray, dofs: Sequence[str]) -> np.ndarray:
         """Return translation and rotation (6, dofs) of the nacelle at a global position (3,) [m].
 
         The pose must be a single one. Only the `RIGID_ROTOR_DOFS` among the `dofs` move it.
@@ -437,11 +437,11 @@ class Pose:
         motion = np.vstack([point_motion(position) @ twists, twists[3:]])
         return reindex(motion, RIGID_ROTOR_DOFS, tuple(dofs))
 
-    def tower_motion(self, dofs: Sequence[str]) -> NDArray:
+    def tower_motion(self, dofs: Sequence[str]) -> np.ndarray:
         """Return the translations (nodes, 3, dofs) of the tower nodes in a single pose."""
         return reindex(self.tower_rows[0].swapaxes(1, 2), self.kinematics.load_names, tuple(dofs))
 
-    def tower_loads(self, force: NDArray) -> NDArray:
+    def tower_loads(self, force: np.ndarray) -> np.ndarray:
         """Return the generalised loads (poses, rows) of tower forces (poses, nodes, 3) [N]."""
         # Force and moment about the origin are summed over the nodes that each virtual displacement
         # moves, and work on its rigid motion in `nacelle_rows`. This avoids `tower_rows`, which is
@@ -458,7 +458,7 @@ class Pose:
         loads[:, TOWER] -= (local[:, None, :, _Z] @ self._sinking[:, nodes])[:, 0]
         return loads
 
-    def tip_deflections(self) -> NDArray:
+    def tip_deflections(self) -> np.ndarray:
         """Return the blade's tip deflections [m], arranged as generalised loads (poses, rows).
 
         The deflections out of and in the rotor plane each have a collective, a cosine and a sine
@@ -508,7 +508,7 @@ class BladePoints:
         Slope of the elastic axis in the pitched axes [-].
     """
 
-    def __init__(self, pose: Pose, radius: NDArray, prebend: NDArray | float = 0.0) -> None:
+    def __init__(self, pose: Pose, radius: np.ndarray, prebend: np.ndarray | float = 0.0) -> None:
         """Locate points of the bent blade, given their distance from the apex and prebend [m]."""
         self.pose = pose
         self.modes = pose.kinematics.blade_modes(radius)
@@ -524,13 +524,13 @@ class BladePoints:
         self.position = position.reshape(*batch, -1, 3)
         self.slope = slope.reshape(*batch, -1, 2)
 
-    def _bending(self, batch: tuple[int, ...]) -> tuple[NDArray, NDArray, NDArray, tuple]:
+    def _bending(self, batch: tuple[int, ...]) -> tuple[np.ndarray, np.ndarray, np.ndarray, tuple]:
         """Return the arguments that the loops of `bent_blade` share, for (poses, azimuths)."""
         axes = stacked(self.pose.pitched, batch, (3, 3))
         deflection = stacked(self.pose.deflection, batch, (3,))
         return axes, deflection, self._unbent, self._matrices
 
-    def motion(self, velocities: NDArray) -> NDArray:
+    def motion(self, velocities: np.ndarray) -> np.ndarray:
         """Return the global translations (motions, azimuths, points, 3) of the blade's points.
 
         Each generalised load (row) has a virtual displacement. `velocities` (motions, rows) gives
@@ -554,7 +554,7 @@ class BladePoints:
         along = -sinking @ modal[..., None]
         return rigid + np.concatenate([across, along], axis=-1) @ pose.pitched.swapaxes(2, 3)
 
-    def loads(self, force: NDArray) -> NDArray:
+    def loads(self, force: np.ndarray) -> np.ndarray:
         """Return the generalised loads (poses, azimuths, rows) of forces on the points.
 
         The forces (poses, azimuths, points, 3) are in global axes [N]. Each counts as if it acted
@@ -585,7 +585,7 @@ class BladePoints:
         loads[..., pose.kinematics.blade_rows] = _outer(channels, pose.mbc * [1.0, 2.0, 2.0])
         return loads
 
-    def _root_loads(self, force: NDArray, moment: NDArray) -> NDArray:
+    def _root_loads(self, force: np.ndarray, moment: np.ndarray) -> np.ndarray:
         """Return the `ROOT_LOADS` (poses, azimuths, loads) in the axes that pitch with the blade.
 
         The blade's resultant `force` and `moment` (poses, azimuths, 3) are in global axes, about
@@ -599,7 +599,7 @@ class BladePoints:
         return force_and_moment.reshape(*force.shape[:2], 6)[..., : len(ROOT_LOADS)]
 
 
-def _twists(axes: NDArray, centre: NDArray) -> NDArray:
+def _twists(axes: np.ndarray, centre: np.ndarray) -> np.ndarray:
     """Return translations along and rotations about axes (..., 3, 3) at a point, as (..., 6, 6)."""
     along = axes.mT
     twists = np.zeros((*along.shape[:-2], 6, 6))
@@ -608,7 +608,7 @@ def _twists(axes: NDArray, centre: NDArray) -> NDArray:
     return twists
 
 
-def _outer(one: NDArray, other: NDArray) -> NDArray:
+def _outer(one: np.ndarray, other: np.ndarray) -> np.ndarray:
     """Return the outer product over the last axes, flattened into one axis."""
     product = one[..., :, None] * other[..., None, :]
     return product.reshape(*product.shape[:-2], -1)

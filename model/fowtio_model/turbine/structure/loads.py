@@ -13,7 +13,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from fowtio_model.conventions import attitude_rate, point_motion, rotation, rotation_rate
 from fowtio_model.reuse import cached_property
@@ -52,7 +51,7 @@ class MeanState:
     """
 
     kinematics: Kinematics
-    coordinates: NDArray
+    coordinates: np.ndarray
     rotor_speed: float = 0.0
 
     @cached_property
@@ -62,7 +61,7 @@ class MeanState:
         return [k for k, name in enumerate(COORDINATES) if name in varying]
 
     @cached_property
-    def velocities(self) -> NDArray:
+    def velocities(self) -> np.ndarray:
         """The motion per unit rate of each varying coordinate, in virtual displacements.
 
         Each generalised force or section load in `Kinematics.load_names` is the work on one virtual
@@ -84,7 +83,7 @@ class MeanState:
         velocities[TOWER, YAW_BEARING[3:]] = self._top_rotation_correction().T
         return velocities[self.free_coordinates]
 
-    def _top_rotation_correction(self) -> NDArray:
+    def _top_rotation_correction(self) -> np.ndarray:
         """Return the true less the virtual rotation (3, tower modes) of the top, in its own axes.
 
         The virtual displacement of a tower mode rotates the top by the mode's slope. If the top is
@@ -107,16 +106,16 @@ class MeanState:
         steps = _STEP * np.eye(len(COORDINATES))[self.free_coordinates]
         return Pose(self.kinematics, self.coordinates + np.vstack([steps, -steps]))
 
-    def central_difference(self, values: NDArray) -> NDArray:
+    def central_difference(self, values: np.ndarray) -> np.ndarray:
         """Return the derivatives (free coordinates, ...) of values in the `perturbed_poses`."""
         count = len(self.free_coordinates)
         return (values[:count] - values[count:]) / (2 * _STEP)
 
-    def jacobian(self, values: NDArray) -> NDArray:
+    def jacobian(self, values: np.ndarray) -> np.ndarray:
         """Return the derivatives (..., coordinates) of values in the `perturbed_poses`."""
         return self.padded_with_locked(self.central_difference(values))
 
-    def padded_with_locked(self, slopes: NDArray) -> NDArray:
+    def padded_with_locked(self, slopes: np.ndarray) -> np.ndarray:
         """Return derivatives (free coordinates, ...) as (..., coordinates), zero where locked."""
         out = np.zeros((*slopes.shape[1:], len(COORDINATES)))
         out[..., self.free_coordinates] = np.moveaxis(slopes, 0, -1)
@@ -133,15 +132,15 @@ class LinearLoads:
     mass, damping, stiffness : (rows, columns) array
     """
 
-    force: NDArray
-    mass: NDArray
-    damping: NDArray
-    stiffness: NDArray
+    force: np.ndarray
+    mass: np.ndarray
+    damping: np.ndarray
+    stiffness: np.ndarray
 
     def __add__(self, other: LinearLoads) -> LinearLoads:
         return LinearLoads(**{k: value + getattr(other, k) for k, value in vars(self).items()})
 
-    def combined(self, rows: NDArray) -> LinearLoads:
+    def combined(self, rows: np.ndarray) -> LinearLoads:
         """Return linear combinations of the loads, given their weights (combinations, rows)."""
         return LinearLoads(**{key: rows @ value for key, value in vars(self).items()})
 
@@ -164,7 +163,7 @@ def structural_loads(state: MeanState) -> LinearLoads:
     return loads.combined(np.diag(~aerodynamic))
 
 
-def blade_weight(state: MeanState, pose: Pose) -> NDArray:
+def blade_weight(state: MeanState, pose: Pose) -> np.ndarray:
     """Return the loads (poses, azimuths, rows) of the blades' weight and centrifugal forces.
 
     A mass m at the position r has the force -m (Ω² ∂²r/∂ψ² + g e_z), with the rotor speed Ω and the
@@ -183,7 +182,7 @@ def blade_weight(state: MeanState, pose: Pose) -> NDArray:
     return points.loads(-rotor.node_mass[:, None] * acceleration)
 
 
-def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
+def _steady_loads(state: MeanState, pose: Pose) -> np.ndarray:
     """Return the loads (poses, rows) of weights and centrifugal forces, and the tip deflections.
 
     A pose is one deflected state of the turbine. The rows are its generalised forces and output
@@ -201,7 +200,7 @@ def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
     )
 
 
-def _mass(state: MeanState) -> NDArray:
+def _mass(state: MeanState) -> np.ndarray:
     """Return the matrix M (rows, coordinates) with which accelerations x'' give the rows -M x''.
 
     The rows are the generalised forces and the output channels of `Kinematics.load_names`. For the
@@ -222,7 +221,7 @@ def _mass(state: MeanState) -> NDArray:
     return state.padded_with_locked(mass.T)
 
 
-def _gyroscopic(state: MeanState) -> NDArray:
+def _gyroscopic(state: MeanState) -> np.ndarray:
     """Return the gyroscopic damping (rows, coordinates) of blades, hub and generator.
 
     The rows are the generalised forces and section loads. `state.velocities` is the motion per unit
@@ -253,7 +252,7 @@ def _gyroscopic(state: MeanState) -> NDArray:
     )
 
 
-def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArray]:
+def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[np.ndarray, np.ndarray]:
     """Return the elastic stiffness and the structural damping, both (loads, coordinates).
 
     They comprise tower, yaw bearing, drivetrain and blades. The blades are in multi-blade

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import (
     PLATFORM_DOFS,
@@ -42,7 +42,7 @@ from fowtio_model.turbine.structure.tower import TOWER_MODES, Tower, polynomial
 from fowtio_model.turbine.structure.turbine import Drivetrain, TurbineMatrices, TurbineStructure
 
 
-def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
+def mass_matrix(pose: Pose, velocities: np.ndarray) -> np.ndarray:
     """Return the mass matrix (rows, motions) of the turbine in a single pose.
 
     It is Σ m δr · v over all masses. Each row is a generalised force or a section load with the
@@ -78,7 +78,7 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     return mass
 
 
-def _nacelle_and_hub_mass(pose: Pose) -> NDArray:
+def _nacelle_and_hub_mass(pose: Pose) -> np.ndarray:
     """Return the mass matrix (6, 6) of the nacelle and the hub's point mass, about the origin."""
     structure = pose.kinematics.structure
     nacelle = structure.nacelle
@@ -89,7 +89,7 @@ def _nacelle_and_hub_mass(pose: Pose) -> NDArray:
     return mass
 
 
-def _mass_of(pose: Pose, count: int) -> NDArray:
+def _mass_of(pose: Pose, count: int) -> np.ndarray:
     """Return the mass matrix (rows, count) for the first `count` virtual displacements."""
     return mass_matrix(pose, np.eye(count, len(pose.kinematics.load_names)))
 
@@ -102,10 +102,10 @@ def _without_generator(structure: TurbineStructure) -> TurbineStructure:
 def elastodyn_mass(
     structure: TurbineStructure,
     dofs: Sequence[str],
-    point: NDArray,
+    point: np.ndarray,
     azimuth: float = 0.0,
     pitch: float = 0.0,
-) -> NDArray:
+) -> np.ndarray:
     """Return the mass matrix (dofs, dofs) of the turbine in the DOFs of a linearisation file.
 
     Such a file holds only the accelerations M⁻¹ K and M⁻¹ B, and each blade has its own DOFs.
@@ -172,7 +172,7 @@ def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
     return RigidBody(mass=mass, centre=centre, inertia=inertia_about_centre)
 
 
-def _first_moment(mass: NDArray) -> NDArray:
+def _first_moment(mass: np.ndarray) -> np.ndarray:
     """Return the mass times the position of its centre (3,), from a mass matrix (6, 6) or more."""
     return mass[[1, 2, 0], [5, 3, 4]]
 
@@ -220,7 +220,7 @@ def structural_matrices(
     return turbine.with_dofs((*PLATFORM_DOFS, *modes))
 
 
-def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
+def _weight_stiffness(pose: Pose, mass: np.ndarray) -> np.ndarray:
     """Return the stiffness (10, 10) of the weight per unit of gravity, given the mass matrix.
 
     It is the second derivative of the height of all masses, which roll, pitch, the rotation of the
@@ -254,7 +254,7 @@ def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
 
 def tower_top_motion(
     structure: TurbineStructure, dofs: Sequence[str], position: ArrayLike
-) -> NDArray:
+) -> np.ndarray:
     """Return translation and rotation (6, dofs) of a point fixed to the top of a straight tower.
 
     Its `position` (3,) is measured from the top [m]. Only platform motions and tower modes move it.
@@ -265,7 +265,7 @@ def tower_top_motion(
 
 def nacelle_motion(
     structure: TurbineStructure, frame: Frame, dofs: Sequence[str], position: ArrayLike
-) -> NDArray:
+) -> np.ndarray:
     """Return the motion (6, dofs) of a point (3,) of the nacelle of a mounted turbine.
 
     The point is measured from the tower top. Point and motion are in the axes of the nacelle.
@@ -276,7 +276,9 @@ def nacelle_motion(
     return axes.T @ motion @ frame.motion(local_dofs, dofs)
 
 
-def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: ArrayLike) -> NDArray:
+def tower_bending(
+    tower: Tower, frame: Frame, dofs: Sequence[str], heights: ArrayLike
+) -> np.ndarray:
     """Return the elastic translations and rotations (heights, 6, dofs) of the tower.
 
     They are in platform axes. The heights are measured from still water [m].
@@ -293,7 +295,9 @@ def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: Arra
     return reindex(motion, TOWER_MODES, tuple(dofs))
 
 
-def tower_motion(tower: Tower, frame: Frame, dofs: Sequence[str], position: NDArray) -> NDArray:
+def tower_motion(
+    tower: Tower, frame: Frame, dofs: Sequence[str], position: np.ndarray
+) -> np.ndarray:
     """Return the motion (6, dofs) of a point (3,) on the tower, both in the platform's frame."""
     rigid = Frame(tuple(position)).motion(PLATFORM_DOFS, dofs)
     (bending,) = tower_bending(tower, frame, dofs, position[2:])
@@ -301,7 +305,9 @@ def tower_motion(tower: Tower, frame: Frame, dofs: Sequence[str], position: NDAr
     return rigid + Frame(tuple(arm)).motion(PLATFORM_DOFS) @ bending
 
 
-def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: float) -> NDArray:
+def gradient_forces(
+    structure: TurbineStructure, turbine: TurbineMatrices, arm: float
+) -> np.ndarray:
     """Return the generalised forces of the gradients of the wind over the rotor.
 
     A blade element at radius r and azimuth psi lies r cos(psi) above the hub. Its thrust makes a

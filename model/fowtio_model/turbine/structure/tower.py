@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze
 
@@ -54,17 +54,17 @@ class Tower:
 
     base_height: float
     top_height: float
-    station: NDArray
-    mass_density: NDArray
-    stiffness_fa: NDArray
-    stiffness_ss: NDArray
-    modes: NDArray
-    damping_ratio: NDArray
-    stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(4))
+    station: np.ndarray
+    mass_density: np.ndarray
+    stiffness_fa: np.ndarray
+    stiffness_ss: np.ndarray
+    modes: np.ndarray
+    damping_ratio: np.ndarray
+    stiffness_tuner: np.ndarray = field(default_factory=lambda: np.ones(4))
     nodes: int = 20
     material: tuple[float, float] | None = None
-    point_station: NDArray = field(default_factory=lambda: np.zeros(0))
-    point_mass: NDArray = field(default_factory=lambda: np.zeros(0))
+    point_station: np.ndarray = field(default_factory=lambda: np.zeros(0))
+    point_mass: np.ndarray = field(default_factory=lambda: np.zeros(0))
 
     def __post_init__(self) -> None:
         freeze(
@@ -97,12 +97,12 @@ class Tower:
         distributed = np.trapezoid(self.mass_density, self.station) * self.length
         return float(distributed + self.point_mass.sum())
 
-    def point_mass_of(self, elements: int) -> NDArray:
+    def point_mass_of(self, elements: int) -> np.ndarray:
         """Return the point masses (elements,) [kg] that lie in each of some equal elements."""
         element = np.clip(self.point_station * elements, 0, elements - 1).astype(int)
         return np.bincount(element, self.point_mass, elements)
 
-    def point_mass_above(self, station: ArrayLike) -> NDArray:
+    def point_mass_above(self, station: ArrayLike) -> np.ndarray:
         """Return the point masses (...) [kg] above fractions of the height (...)."""
         return np.less.outer(station, self.point_station) @ self.point_mass
 
@@ -138,15 +138,15 @@ class TowerModes:
     """
 
     names: tuple[str, ...]
-    height: NDArray
-    mass: NDArray
-    stiffness: NDArray
-    damping: NDArray
-    shortening: NDArray
-    top_shortening: NDArray
+    height: np.ndarray
+    mass: np.ndarray
+    stiffness: np.ndarray
+    damping: np.ndarray
+    shortening: np.ndarray
+    top_shortening: np.ndarray
 
 
-def polynomial(coefficients: ArrayLike, x: ArrayLike, derivative: int = 0) -> NDArray:
+def polynomial(coefficients: ArrayLike, x: ArrayLike, derivative: int = 0) -> np.ndarray:
     """Return mode shapes sum c_k x^k, k = 2..6, or a derivative of them.
 
     Parameters

@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 from scipy.linalg import eigh
 
 from fowtio_model.beam import bending_shapes
@@ -49,15 +49,15 @@ class TowerMatrices:
         Mass, elastic stiffness and stiffness by weight.
     """
 
-    height: NDArray
-    mass: NDArray
-    elastic: NDArray
-    geometric: NDArray
+    height: np.ndarray
+    mass: np.ndarray
+    elastic: np.ndarray
+    geometric: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, height=(None,), mass=("d", "d"), elastic=("d", "d"), geometric=("d", "d"))
 
-    def plane(self, plane: str) -> NDArray:
+    def plane(self, plane: str) -> np.ndarray:
         """Return the indices of a plane's nodal DOFs, base first, deflection before slope."""
         half = 2 * (len(self.height) - 1)
         return 6 + np.arange(half) + (half if plane == "ss" else 0)
@@ -91,17 +91,17 @@ class TowerShapes:
     """
 
     names: tuple[str, ...]
-    frequency: NDArray
-    height: NDArray
-    station: NDArray
-    shape: NDArray
-    slope: NDArray
-    platform: NDArray
-    modal_mass: NDArray
-    modal_stiffness: NDArray
-    gravity_stiffness: NDArray
-    mass_coupling: NDArray
-    gravity_coupling: NDArray
+    frequency: np.ndarray
+    height: np.ndarray
+    station: np.ndarray
+    shape: np.ndarray
+    slope: np.ndarray
+    platform: np.ndarray
+    modal_mass: np.ndarray
+    modal_stiffness: np.ndarray
+    gravity_stiffness: np.ndarray
+    mass_coupling: np.ndarray
+    gravity_coupling: np.ndarray
     clamped: bool
 
     def __post_init__(self) -> None:
@@ -137,8 +137,8 @@ class PolynomialFit:
     """
 
     names: tuple[str, ...]
-    coefficients: NDArray
-    residual: NDArray
+    coefficients: np.ndarray
+    residual: np.ndarray
 
     def __post_init__(self) -> None:
         freeze(self, coefficients=(len(self.names), 5), residual=(len(self.names),))
@@ -280,7 +280,7 @@ def with_modes(tower: Tower, fit: PolynomialFit) -> Tower:
 
 
 def tower_on_floater(
-    structure: TurbineStructure, added_mass: NDArray, stiffness: NDArray | None
+    structure: TurbineStructure, added_mass: np.ndarray, stiffness: np.ndarray | None
 ) -> Tower:
     """Return the tower of a turbine with the mode shapes that it has on its floating platform.
 
@@ -304,7 +304,7 @@ def tower_on_floater(
     return with_modes(structure.tower, fit_polynomials(shapes))
 
 
-def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> NDArray:
+def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> np.ndarray:
     """Return the natural frequencies [rad/s] of coupled polynomial modes on a clamped base."""
     turbine = structural_matrices(structure, tuple(modes), np.zeros(len(modes)))
     stiffness = (turbine.stiffness + turbine.stiffness.T)[6:, 6:] / 2
@@ -312,8 +312,8 @@ def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> ND
 
 
 def _plane_matrices(
-    tower: Tower, rigidity: NDArray, head_mass: float, elements: int
-) -> tuple[NDArray, NDArray, NDArray]:
+    tower: Tower, rigidity: np.ndarray, head_mass: float, elements: int
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return the matrices of one bending plane, in absolute deflection and slope of each node.
 
     With the shape functions N, they are the mass ∫ μ N Nᵀ dz, the bending stiffness
@@ -329,7 +329,7 @@ def _plane_matrices(
 
     point_density = tower.point_mass_of(elements)[:, None] / length
 
-    def assembled(factor: NDArray, functions: NDArray) -> NDArray:
+    def assembled(factor: np.ndarray, functions: np.ndarray) -> np.ndarray:
         """Return ∫ factor f fᵀ dz, given the factor (elements, points) and f (points, 4)."""
         per_element = np.einsum("eg,g,gi,gj->eij", factor, weights, functions, functions)
         matrix = np.zeros((2 * (elements + 1), 2 * (elements + 1)))
@@ -343,7 +343,7 @@ def _plane_matrices(
     )
 
 
-def _mass_above(tower: Tower, station: NDArray) -> NDArray:
+def _mass_above(tower: Tower, station: np.ndarray) -> np.ndarray:
     """Return the mass of the tower [kg] above stations of any shape.
 
     It is the exact integral of the piecewise linear density.
@@ -365,7 +365,7 @@ def _tower_mass(tower: Tower, elements: int) -> float:
     return float(distributed + tower.point_mass.sum())
 
 
-def _absolute_nodal_motion(height: NDArray, plane: str, size: int) -> NDArray:
+def _absolute_nodal_motion(height: np.ndarray, plane: str, size: int) -> np.ndarray:
     """Return the absolute deflection and slope (2 × nodes, size) of the tower in one plane.
 
     The `size` DOFs are the six platform motions, then the nodal DOFs relative to the base in the
@@ -386,7 +386,7 @@ def _absolute_nodal_motion(height: NDArray, plane: str, size: int) -> NDArray:
     return motion
 
 
-def _head_jacobian(tower: Tower, head: RigidBody, size: int) -> NDArray:
+def _head_jacobian(tower: Tower, head: RigidBody, size: int) -> np.ndarray:
     """Return translation and rotation (6, size) of the rotor-nacelle assembly's centre of mass.
 
     The `size` DOFs are the six platform motions, then deflection and slope of each node in the
@@ -409,8 +409,13 @@ def _head_jacobian(tower: Tower, head: RigidBody, size: int) -> NDArray:
 
 
 def _plane_modes(
-    parts: TowerMatrices, mass: NDArray, stiffness: NDArray, plane: str, count: int, floating: bool
-) -> tuple[NDArray, NDArray]:
+    parts: TowerMatrices,
+    mass: np.ndarray,
+    stiffness: np.ndarray,
+    plane: str,
+    count: int,
+    floating: bool,
+) -> tuple[np.ndarray, np.ndarray]:
     """Return frequencies [rad/s] and vectors (dofs, count) of the first bending modes of a plane.
 
     `mass` and `stiffness` (dofs, dofs) include the platform, which moves only if it is `floating`.
@@ -438,8 +443,8 @@ def _plane_modes(
 
 
 def _lowest_modes(
-    mass: NDArray, stiffness: NDArray, shift: float, count: int
-) -> tuple[NDArray, NDArray]:
+    mass: np.ndarray, stiffness: np.ndarray, shift: float, count: int
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the lowest eigenvalues (modes,) and vectors (dofs, modes) of unit modal mass.
 
     They are computed as the largest eigenvalues of mass against stiffness plus shifted mass. That
@@ -476,8 +481,8 @@ def _shapes(
     parts: TowerMatrices,
     tower: Tower,
     names: tuple[str, ...],
-    frequency: NDArray,
-    vectors: NDArray,
+    frequency: np.ndarray,
+    vectors: np.ndarray,
     clamped: bool,
 ) -> TowerShapes:
     """Return the tower's mode shapes, scaled to 1 at the top, with modal masses and stiffnesses.
@@ -523,7 +528,7 @@ def _shapes(
     )
 
 
-def _top_deflection(deflection: NDArray, name: str) -> float:
+def _top_deflection(deflection: np.ndarray, name: str) -> float:
     """Return the last of a mode's nodal deflections; raise a ValueError if it vanishes."""
     top = deflection[-1]
     if abs(top) < 1e-9 * np.abs(deflection).max():

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import freeze
 from fowtio_model.turbine.structure.tower import Tower
@@ -45,9 +45,9 @@ class TowerTube:
     >>> model = fowtio.build("my_study/oc4.fowt").with_value("tower", tube)
     """
 
-    height: NDArray
-    diameter: NDArray
-    wall: NDArray
+    height: np.ndarray
+    diameter: np.ndarray
+    wall: np.ndarray
     density: float = TOWER_DENSITY
     modulus: float = STEEL_MODULUS
 
@@ -105,7 +105,7 @@ def with_tube(tower: Tower, tube: TowerTube) -> Tower:
     )
 
 
-def tube_dimensions(area: ArrayLike, second_moment: ArrayLike) -> tuple[NDArray, NDArray]:
+def tube_dimensions(area: ArrayLike, second_moment: ArrayLike) -> tuple[np.ndarray, np.ndarray]:
     """Return outer diameter and wall [m] of the tubes with an area [m²] and a second moment [m⁴].
 
     With the outer and inner diameters D and d, D² − d² = 4 A / π and D² + d² = 16 I / A. A section

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 import numpy as np
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import ArrayLike
 
 from fowtio_model.conventions import (
     PLATFORM_DOFS,
@@ -55,14 +55,14 @@ class Rotor:
     """
 
     blades: int
-    apex: NDArray
+    apex: np.ndarray
     tilt: float
     cone: float
     hub_mass: float
     hub_inertia: float
     hub_offset: float
-    node_radius: NDArray
-    node_mass: NDArray
+    node_radius: np.ndarray
+    node_mass: np.ndarray
     diameter: float
     imbalance: tuple[float, ...] = ()
 
@@ -138,10 +138,10 @@ class TurbineStructure:
     nacelle: RigidBody
     rotor: Rotor
     platform: RigidBody
-    accelerometer: NDArray
+    accelerometer: np.ndarray
     gravity: float
     yaw: float = 0.0
-    reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
+    reference_point: np.ndarray = field(default_factory=lambda: np.zeros(3))
     blade: Blade | None = None
     drivetrain: Drivetrain = field(default_factory=Drivetrain)
     yaw_bearing: YawBearing = field(default_factory=YawBearing)
@@ -156,7 +156,7 @@ class TurbineStructure:
         return Frame((*self.reference_point[:2].tolist(), 0.0), heading)
 
     @property
-    def tower_base(self) -> NDArray:
+    def tower_base(self) -> np.ndarray:
         """Position (3,) of the tower base [m]."""
         return np.append(self.reference_point[:2], self.tower.base_height)
 
@@ -193,9 +193,9 @@ class PitchInput:
     """The collective blade pitch as an input: steady value [rad], and force (dofs,) per rad."""
 
     point: float
-    force: NDArray
+    force: np.ndarray
 
-    def transformed(self, motion: NDArray) -> PitchInput:
+    def transformed(self, motion: np.ndarray) -> PitchInput:
         """Return the input in new DOFs, given the motion (dofs, new dofs) that they cause."""
         return PitchInput(self.point, self.force @ motion)
 
@@ -233,13 +233,13 @@ class TurbineMatrices:
     """
 
     dofs: tuple[str, ...]
-    mass: NDArray
-    damping: NDArray
-    stiffness: NDArray
-    force: NDArray
-    point: NDArray
-    wind_force: NDArray
-    gradient_force: NDArray = field(default_factory=lambda: np.zeros((2, 0)))
+    mass: np.ndarray
+    damping: np.ndarray
+    stiffness: np.ndarray
+    force: np.ndarray
+    point: np.ndarray
+    wind_force: np.ndarray
+    gradient_force: np.ndarray = field(default_factory=lambda: np.zeros((2, 0)))
     wind_speed: float = 0.0
     rotor_speed: float = 0.0
     source: str = ""
@@ -283,12 +283,12 @@ class TurbineMatrices:
         )
 
     @property
-    def lateral_force(self) -> NDArray:
+    def lateral_force(self) -> np.ndarray:
         """Force (dofs,) per m/s of lateral wind, which acts as a sway velocity against it does."""
         return self.damping @ reindex(self.frame.axes[:, 1], PLATFORM_DOFS[:3], self.dofs)
 
     @property
-    def wind_inputs(self) -> NDArray:
+    def wind_inputs(self) -> np.ndarray:
         """Forces (4, dofs) per unit of wind, lateral wind, and vertical and lateral gradient."""
         return np.vstack([self.wind_force, self.lateral_force, self.gradient_force])
 
@@ -326,7 +326,7 @@ def padded(turbine: TurbineMatrices, dofs: Sequence[str], point: ArrayLike) -> T
 
 def platform_matrices(
     platform: RigidBody, gravity: float, angles: ArrayLike = (0.0, 0.0, 0.0)
-) -> tuple[NDArray, NDArray, NDArray]:
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return mass (6, 6), weight stiffness (6, 6) and weight (6,) at roll, pitch and yaw [rad]."""
     axes = attitude(angles)
     centre = axes @ platform.centre

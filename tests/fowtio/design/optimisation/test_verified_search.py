@@ -13,9 +13,9 @@ from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.criteria import first_basis
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.slopes import descend
-from fowtio.lifetime import streaming
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.directions import Directions
+from fowtio.results import runner
 from fowtio_model.sizing.cost import Prices, tower_cost
 from fowtio_model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, Evaluation
 from fowtio_model.sizing.space import DesignSpace, DesignVariable
@@ -277,13 +277,13 @@ def test_a_descent_without_a_folder_finds_a_lighter_tower_with_a_stable_controll
 
 @pytest.mark.slow
 def test_the_shutdowns_come_last_and_no_load_case_is_solved_again(tmp_path, monkeypatch):
-    solved, solve = [], streaming._solve_task
+    solved, solve = [], runner._solve_task
 
-    def counting(model, settings, extras, task):
-        solved.extend(case for group in task[0] for case in group)
-        return solve(model, settings, extras, task)
+    def counting(reduction, for_file, task):
+        solved.extend(case for group in task.groups for case in group)
+        return solve(reduction, for_file, task)
 
-    monkeypatch.setattr(streaming, "_solve_task", counting)
+    monkeypatch.setattr(runner, "_solve_task", counting)
     (tmp_path / "hull.toml").write_text(HULL)
     site = 'sardinia Site\n"1.2 5.1 6.1 6.4" DLCs\n"12 6 12" Bins\n1 Rounds\n'
     site += "1.3 OverspeedLimit\n"  # the controller is not tuned
