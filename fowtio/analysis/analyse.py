@@ -78,7 +78,8 @@ def iter_results(
     solved = 0
     for batch in batches(points):
         name = batch.cases[0].name
-        log.info(f"solving {name} ({solved} of {len(points.cases)} load cases solved)")
+        count = f" ({solved} of {len(points.cases)} load cases solved)" if solved else ""
+        log.info(f"solving {name}{count}")
         results = solve_accurately(solve_batch, batch)
 
         # A parked rotor at an unknown azimuth is solved again, locked in several positions.

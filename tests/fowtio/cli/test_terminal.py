@@ -58,7 +58,7 @@ def test_version(cli):
 
 @pytest.mark.parametrize("width", [80, 100, 120])
 @pytest.mark.extended
-def test_results_fit_the_terminal(oc4_results, width, monkeypatch, capsys):
+def test_results_fit_the_terminal(oc4, oc4_results, width, monkeypatch, capsys):
     monkeypatch.setenv("COLUMNS", str(width))
     alert = Alert(severity=WARNING, code="trial", message="word " * 60, states=("storm",))
     results = oc4_results.with_alerts([alert])

@@ -23,7 +23,7 @@ GALE = "gale 50 none 2 9 0\n"  # the turbine is not parked, so it has no operati
 def study(oc4_folder, tmp_path):
     def write(rows, name="seas"):
         path = tmp_path / f"{name}.fowt"
-        path.write_text(HEAD.format(deck=oc4_folder / "input/oc4.fst") + COLUMNS + rows)
+        path.write_text(HEAD.format(deck=oc4_folder / "input/operating.fst") + COLUMNS + rows)
         return path
 
     return write
@@ -158,7 +158,7 @@ def test_the_explorer_and_a_sweep_warn_of_omitted_physics(study, tmp_path, monke
     (measured,) = (a for a in fowtio.run_study(study(STORM)).alerts if a.code == "omitted_physics")
 
     page = Page(write_explorer(model, tmp_path / "page.html"))
-    own, higher, lower = (item["alerts"] for item in page.data["designs"][0]["points"][0]["solved"])
+    own, higher, lower = (item["alerts"] for item in page.value("DATA.designs[0].points[0].solved"))
     assert str(measured) in own
     assert any("line dynamics" in text for text in higher)
     assert not any("line dynamics" in text for text in lower)

@@ -50,7 +50,7 @@ def test_stored_results_have_load_cases_resultants_alerts_and_variants(folder):
     storm = saved["storm"]
     assert (type(saved), type(storm)) == (fowtio.StudyResults, fowtio.CaseResult)
     assert [case.name for case in saved.cases] == ["storm", "gale"]
-    assert (storm.case.sea.significant_height, saved.settings.frequency_count) == (9, 30)
+    assert (storm.case.sea.significant_height, saved.settings.frequency_count) == (9, 50)
     assert storm.case.sea.heading == pytest.approx(np.radians(30))
     heel = saved.data["resultant_expected_maximum"].sel(case="storm", resultant="PtfmHeel")
     assert storm.resultants["PtfmHeel"].expected_maximum == heel
