@@ -68,7 +68,7 @@ _STUDY = {
     "file_choice": "`fowtio init` may not have chosen the files or settings that you expect.",
     "unreadable_file": "`fowtio init` left out a file that it could not read.",
     "changed_model": "The model was changed and differs from its files.",
-    "variant": "A variant has no results.",
+    "failed_load_case": "A load case has no solution, so the results lack its loads.",
     "user_force": (
         "A force added in Python is missing from some results, or makes the tower loads uncertain."
     ),
@@ -415,7 +415,6 @@ _DESIGN = {
     ),
     "wind_range": "Load cases outside the turbine data use the nearest wind speed.",
     "interpolation": "The loads of some load cases are interpolated, with the stated error.",
-    "failed_load_case": "Load cases have failed, so fatigue and extremes lack their loads.",
     "safety_factor": "A safety factor or design factor reduces a load instead of raising it.",
     "design_physics": "The design loads include physics that the input files omit.",
     "missing_design_case": "Extremes are too low, because a design load case is missing.",

@@ -244,7 +244,7 @@ def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.
     if "GenTq" not in rotor:
         return None
     # The aerodynamic torque balances the generator torque and the acceleration of the rotor.
-    ratio, inertia = turbine.rotor_and_controller.torque_ratio, turbine.rotor.inertia
+    ratio, inertia = turbine.rotor_and_controller.torque_ratio, turbine.rotor_and_controller.inertia
     return GENERATOR, [
         _slow(ratio * torque + inertia * rate(speed, records.step), records.step)
         for torque, speed in zip(rotor["GenTq"], rotor["RotSpeed"], strict=True)
