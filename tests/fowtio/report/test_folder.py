@@ -20,6 +20,7 @@ from fowtio.report.table import Table, columns
 from fowtio.study.schemas.reading import read_by_schema
 from fowtio.study.schemas.writing import EditedFile
 from fowtio.study.study_file import STUDY_FILE
+from fowtio.validation.inference.study import _write_beside_edits
 
 STUDY = """--- FOWTIO STUDY FILE --- secret
 A title
@@ -158,6 +159,13 @@ def test_a_folder_of_1_1_0_without_a_report_is_cleaned_by_its_workbook(study, tm
     write_document(replace(first, attachments={}), out)
     assert files(out) == {"report.xlsx", "used_inputs/s.fowt", "variants/mine/results.nc"}
     assert "variants/mine/results.nc" in caplog.text
+
+
+def test_the_study_of_earlier_records_is_replaced_unless_it_was_edited(study, tmp_path):
+    write_document(document(study, "a.fowt", "b.fowt", name="validation"), tmp_path)
+    write_file(tmp_path / "b.fowt", "edited")
+    names = [_write_beside_edits(tmp_path, stem, "new").name for stem in "ab"]
+    assert names == ["a.fowt", "b_2.fowt"]
 
 
 def test_the_command_names_stems_and_patterns_without_their_folders(study):

@@ -7,12 +7,14 @@ import numpy as np
 import pytest
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
+from fowtio.atomic import write_file
 from fowtio.design.optimisation import command, rounds
 from fowtio.design.optimisation.file import Stage
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.rounds import StageSearch
 from fowtio.design.optimisation.verification import NO_SHUTDOWNS, Verification
 from fowtio.errors import FileInUseError
+from fowtio.report.document import Document
 from fowtio_model.sizing.quantities import Constraint, Evaluation
 from fowtio_model.sizing.space import DesignSpace, DesignVariable
 
@@ -108,6 +110,17 @@ def test_a_verdict_without_shutdowns_is_no_pass(monkeypatch, tmp_path, offset, m
 def test_a_coarse_verdict_is_no_pass(monkeypatch, tmp_path):
     result, _, _ = scripted(monkeypatch, tmp_path, [0.9] * 3)
     assert replace(result.verification, is_coarse=True).verdict.result == ATTENTION
+
+
+def test_no_design_of_an_earlier_search_remains(monkeypatch, tmp_path):
+    monkeypatch.setattr(command, "findings_of", lambda result: None)
+    monkeypatch.setattr(command, "optimisation_document", lambda *_: Document())
+    model = SimpleNamespace(export=lambda name, _, folder: write_file(folder / "a.fowt", name))
+    search = SimpleNamespace(model=model, study=SimpleNamespace(hull=None), unfinished=False)
+    for name in ("first", "second"):
+        search.stages = {name: SimpleNamespace(verification=None, optimum=1.0)}
+        written = command._write_results(search, tmp_path, lambda document, _: document, fmu=False)
+    assert list(tmp_path.rglob("*.fowt")) == [written.data["designs"]["second"]]
 
 
 def test_an_open_workbook_does_not_end_the_search(monkeypatch, tmp_path, caplog):

@@ -60,7 +60,7 @@ def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_pat
     assert data["validation"]["verdict"] == "pass"
     written = fowtio.load(data["study"])
     assert [d.use for d in written.decays] == ["calibration", "calibration", "validation"]
-    assert "! a remark" in written.path.read_text()
+    assert "a remark" not in written.path.read_text()
     assert max(j.drag for j in fowtio.build(written).source.members.joints) == found["value"]
     again = CliRunner().invoke(app, ["calibrate", data["study"], *options])
     assert "would replace" in str(again.exception)
