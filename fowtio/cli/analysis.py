@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import output_folder, path_inside, require_writable
+from fowtio.atomic import output_folder, require_writable
 from fowtio.cli.options import (
     CASE,
     IMAGES,
@@ -67,7 +67,10 @@ def run(
     With --explore, the command writes explorer.html for one or two studies. This page has sliders
     for sea state and wind, and every slider position is a solved load case.
     """
+    from fowtio.formats.file_log import FileLog
     from fowtio.parallel import workers
+    from fowtio.report.file_list import listed_files, results_folder
+    from fowtio.report.provenance import Provenance
     from fowtio.results.analysis import build
     from fowtio.results.batch import RunOptions, run_studies
     from fowtio.results.explorer.page import explore_designs
@@ -95,9 +98,11 @@ def run(
         raise typer.BadParameter("--explore shows one study or two")
     folder = output_folder(out, "_and_".join(case.stem for case in cases))
     models = [build(load(case).with_needed_linearisations()) for case in cases]
-    page = path_inside(folder, EXPLORER)
-    with workers(jobs, dask) as on_workers:
-        errors = explore_designs(models, page, Work(on_workers))
+    # The page joins the files of a report in the folder, so that the next run replaces them all.
+    report = Provenance(log=FileLog(named={folder / n for n in listed_files(folder, "report")}))
+    with workers(jobs, dask) as on_workers, results_folder(folder, "report", report) as temporary:
+        errors = explore_designs(models, temporary / EXPLORER, Work(on_workers))
+    page = folder / EXPLORER
     return Document(
         alerts=errors, summary=[Verbatim(str(page))], data={"page": page}, passed=not errors
     )

@@ -15,7 +15,7 @@ def corrected_subject(channels: Collection[str]) -> str:
     if not others:
         return "the tensions"
     is_offset = all(map(is_horizontal_motion, others))
-    return "the tensions and offsets" if is_offset else "the motions and loads"
+    return "the tensions and horizontal motions" if is_offset else "the motions and loads"
 
 
 def correction_sentence(corrected: Mapping[str, Collection[str]]) -> str:

@@ -37,7 +37,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
 from fowtio.results.checks.inputs import entry_alerts
-from fowtio.study.building.model import read_model as build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import load
 from fowtio_model.conventions import STANDARD_GRAVITY, move_matrix
 from fowtio_model.describe import brief_repr
@@ -165,7 +165,7 @@ def tower_report(path: str | Path) -> TowerReport:
         path = study.parts.elastodyn or study.require_deck("the finite-element model of the tower")
     deck, structure, notes = _read(path)
     if study is not None and study.parts.tower is not None:
-        structure = build(study).structure
+        structure = read_model(study).structure
         notes.append("The tower is that of the study's table TOWER, and so are the polynomials.")
     head = rotor_nacelle(structure)
     if np.any(structure.tower.stiffness_tuner != 1):
@@ -370,7 +370,7 @@ def _data(report: TowerReport) -> dict[str, Any]:
     hertz = report.deck_frequency / (2 * np.pi)
     alone = report.deck_first_alone / (2 * np.pi)
     return {
-        "file": report.path,
+        "file": report.path.name,
         "units": _UNITS,
         "clamped": _modes_data(report.clamped),
         "floating": None if report.floating is None else _modes_data(report.floating),

@@ -17,7 +17,7 @@ from fowtio.errors import FowtioError
 from fowtio.report.document import Block
 from fowtio.report.table import Table, table_of
 from fowtio.results.checks import operating_point_alerts
-from fowtio.study.building.model import read_model as build
+from fowtio.study.building.model import read_model
 from fowtio.study.building.source import source_of
 from fowtio.study.study_file import load
 from fowtio.study.turbine.linearised.comparison import (
@@ -52,7 +52,7 @@ class Agreement(NamedTuple):
 def study_agreement(path: Path) -> Agreement:
     """Build the model of a study file, and compare it with its linearisations."""
     try:
-        model = build(load(path))
+        model = read_model(load(path))
         errors = _errors(model)
     except FowtioError as error:
         text = f"The study gives no model yet: {str(error).rstrip('.')}."

@@ -22,7 +22,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.plot import chart_figure
 from fowtio.report.quantities import dof_label
 from fowtio.report.table import Table, columns, damping_cell, table_of
-from fowtio.study.building.model import read_model as build
+from fowtio.study.building.model import read_model
 from fowtio.study.study_file import Study, load
 from fowtio_model.describe import brief_repr, quantity
 from fowtio_model.turbine.linearisation.modes import NamedModes, correlation, named_modes
@@ -194,7 +194,7 @@ def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = (
     >>> diagram.plot().savefig("campbell.png")
     """
     if not isinstance(model, Model):
-        model = build(model if isinstance(model, Study) else load(model))
+        model = read_model(model if isinstance(model, Study) else load(model))
     return campbell_of_points(modal_points(model, wind_speeds))
 
 

@@ -94,7 +94,7 @@ def write_results(
     sheets : bool
         Whether the workbook has the RAOs and spectra, which `results.nc` holds in any case.
     with_inputs : bool
-        Whether `used_inputs/` gets all input files. It always gets the study file.
+        Whether `used_inputs/` gets all input files. Otherwise it gets the study's values.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
 

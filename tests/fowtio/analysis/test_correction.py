@@ -158,8 +158,8 @@ def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     np.testing.assert_array_equal(item.spectra, taut[0].spectra)
     assert "corrected" in codes(results, "info")
     assert "taut_line" not in codes(results, "warning")
-    assert "tensions and offsets in 'storm'" in tables.summary([item]).note
-    assert "Nonlinear records correct the tensions and offsets in 'storm'." in (
+    assert "tensions and horizontal motions in 'storm'" in tables.summary([item]).note
+    assert "Nonlinear records correct the tensions and horizontal motions in 'storm'." in (
         run_document(results).summary
     )
     assert "T[1]" in [row[0] for row in tables.standard_errors(item).rows]

@@ -165,3 +165,14 @@ def test_the_explorer_and_a_sweep_warn_of_omitted_physics(study, tmp_path, monke
 
     grid = fowtio.sweep(model, model.cases, {"mooring.length": [835.0]}, tolerance=0.0)
     assert "omitted_physics" in [alert["code"] for alert in json.loads(grid.attrs["alerts"])]
+
+
+@pytest.mark.extended
+def test_the_explorer_joins_a_run_and_leaves_with_it(study, cli, tmp_path, monkeypatch):
+    monkeypatch.setattr("fowtio.results.explorer.variations._changes", lambda *_: [])
+    present = []
+    for option in ("--no-figures", "--explore", "--no-figures"):
+        assert cli("run", study(SEA), option, "-o", tmp_path / "out").code == 0
+        present.append({path.name for path in (tmp_path / "out").iterdir()})
+    assert present[0] | {"explorer.html"} == present[1]
+    assert present[0] == present[2]
