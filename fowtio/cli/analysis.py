@@ -16,6 +16,7 @@ from fowtio.cli.options import (
     WITH_INPUTS,
     examples,
     folder_option,
+    in_groups,
     number_list,
     option,
     presented,
@@ -27,13 +28,14 @@ app = typer.Typer()
 
 
 @app.command(
+    cls=in_groups({"Analysis": "sensitivities explore jobs dask"}),
     epilog=examples(
         "run my_study/oc4.fowt",
         "run main.fst -o results/first",
         "run small.fowt large.fowt",
         "run my_study/oc4.fowt --sensitivities",
         "run my_study/oc4.fowt --explore",
-    )
+    ),
 )
 @presented
 def run(

@@ -242,7 +242,9 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
             **vars(floater),
             settings=settings,
             response=response,
-            all_statistics=point_statistics(floater.point, response, settings, floater.rotor),
+            all_statistics=point_statistics(
+                floater.point, response, settings, floater.rotor_simulation
+            ),
             unresolved_peaks=tuple(floater_peaks),
         )
         for name, floater, response, floater_peaks in zip(
@@ -273,7 +275,7 @@ class _FloaterCase:
     case: LoadCase
     point: OperatingPoint
     drift: QTF | None
-    rotor: RotorSimulation | None
+    rotor_simulation: RotorSimulation | None
 
 
 def _floaters(
@@ -341,7 +343,7 @@ def _solve(
         local_headings = list(map(floater.turned, heading))
         batch = batch_excitation(local.point, [local.case], omega, qtfs, local_headings)
         excitation = batch.take(0)  # its only load case
-        system = with_rotor(local.model, local.point, local.rotor)
+        system = with_rotor(local.model, local.point, local.rotor_simulation)
         floater_inputs.append(
             (system, local.point.mean, excitation, local.model.options.drag_model)
         )

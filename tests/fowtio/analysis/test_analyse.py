@@ -98,9 +98,10 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
         }
         for alerts in (run["alerts"], loads["alerts"], plain(results.alerts))
     ]
-    serious[0].remove(("omitted_physics", "storm"))  # only `run` solves a load case twice for it
-    assert serious[0] == serious[2] >= {("overspeed", "rated"), ("air_gap", "storm")}
-    assert serious[1] == serious[0] - {("overspeed", "rated")}  # which is a criterion there
+    # In design loads, these are a criterion and a deficit of the model.
+    not_in_loads = {("overspeed", "rated"), ("omitted_physics", "storm")}
+    assert serious[0] == serious[2] >= {("air_gap", "storm"), *not_in_loads}
+    assert serious[1] == serious[0] - not_in_loads
     (overspeed,) = (row for row in loads["criteria"] if row["name"] == "Overspeed")
     assert overspeed["utilisation"] > 1
     expected = fowtio.Settings(
@@ -175,8 +176,8 @@ def test_a_wind_beyond_the_turbine_data_is_refused(oc4):
 
 @pytest.mark.extended
 def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path):
-    assert not np.array_equal(mixed[0].omega, mixed[1].omega)
-    assert mixed[0].channels.names != mixed[1].channels.names
+    assert not np.array_equal(mixed[0].solution.omega, mixed[1].solution.omega)
+    assert mixed[0].solution.channels.names != mixed[1].solution.channels.names
     fowtio.write_results(mixed, tmp_path / "out", figures=False, report=False)
     path = tmp_path / "out/results.nc"
     data = fowtio.read(path)
@@ -187,11 +188,11 @@ def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path
         pitch = data.psd.sel(case=item.case.name, channel="PtfmPitch")
         assert 1 / pitch.idxmax() == pytest.approx(item.peak_period[side.names.index("PtfmPitch")])
         # The file holds Hz and periods, so each value is rounded twice.
-        np.testing.assert_allclose(side.spectra.omega, item.omega, rtol=1e-15)
-        np.testing.assert_allclose(side.spectra.values, item.spectra, rtol=1e-15)
+        np.testing.assert_allclose(side.spectra.omega, item.solution.omega, rtol=1e-15)
+        np.testing.assert_allclose(side.spectra.values, item.solution.spectra, rtol=1e-15)
         natural = sorted(side.spectra.natural.values())
         np.testing.assert_allclose(natural, sorted(item.point.modes.frequency), rtol=1e-15)
-        np.testing.assert_allclose(2 * np.pi * table.frequency[item.case.name], item.omega)
+        np.testing.assert_allclose(2 * np.pi * table.frequency[item.case.name], item.solution.omega)
 
 
 @pytest.mark.extended

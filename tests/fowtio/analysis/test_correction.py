@@ -49,7 +49,7 @@ def test_line_dynamics_do_not_hide_a_taut_line(taut):
     """Six hours of nonlinear records give 9.45 ± 0.31 MN, and the linear model 7.74 MN."""
     model, _ = with_mooring_physics(taut.model)
     (result,) = fowtio.analyse(model, taut.cases, taut.settings)
-    (effect,) = nonlinearities(result, [TAUT])
+    (effect,) = nonlinearities(result.solution, [TAUT])
     assert effect.size == pytest.approx(1 - result.largest["T[1]"] / 9.45e6, abs=0.05)
 
 
@@ -76,7 +76,7 @@ def test_records_that_fail_leave_the_warning(taut, monkeypatch, failing, hours):
 
     monkeypatch.setattr(correction, "simulate_channels", sines)
     with without_reuse():
-        result = correction.corrected(replace(taut[0], settings=taut.model.settings))
+        result = correction.corrected(replace(taut[0].solution, settings=taut.model.settings))
     assert bool(result.known_nonlinearities) == bool(failing)
     assert (result.correction and result.correction.duration / 3600) == hours
     expected = 11.0 if hours else taut[0].largest["T_a[1]"]
@@ -104,7 +104,7 @@ def test_an_unknown_azimuth_leaves_the_mean_and_no_negative_magnitude(taut, monk
     linear = taut[0].all_statistics
     linear = replace(linear, periodic_extremes=np.full(linear.periodic_extremes.shape, 20.0))
     with without_reuse():
-        result = replace(taut[0], settings=taut.model.settings, all_statistics=linear)
+        result = replace(taut[0].solution, settings=taut.model.settings, all_statistics=linear)
         result = correction.corrected(result)
     tension = result.statistics["T[1]"]
     assert tension.mean == pytest.approx(10.0)
@@ -120,7 +120,7 @@ def test_a_variant_without_resultants_does_not_share_the_records_of_a_full_resul
 ):
     monkeypatch.setattr(correction, "simulate_channels", sines_by_azimuth)
     monkeypatch.setattr(correction, "_covers_azimuths", lambda result: True)
-    full = replace(taut[0], settings=replace(taut.model.settings, seed=4711))
+    full = replace(taut[0].solution, settings=replace(taut.model.settings, seed=4711))
     correction.corrected(replace(full, all_statistics=full.statistics))
     assert OFFSET in correction.corrected(full).correction.channels
 

@@ -7,7 +7,6 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.members import member_stresses
 from fowtio.analysis.wind import wind_grid
 from fowtio.errors import CaseError, FormatError
 from fowtio.export.fmu.build_tables import nominal_wind
@@ -232,7 +231,7 @@ def test_the_stress_of_a_tapered_member_is_that_at_its_joint(tmp_path):
     modulus = np.pi / 32 * (6.5**4 - 6.44**4) / 6.5
     by_hand = result.statistics["M1N1MKye"].std / modulus
     # The axial force adds up to 0.4 %.
-    assert member_stresses(result)["M1J1Stress1"].std == pytest.approx(by_hand, rel=0.005)
+    assert result.member_stresses["M1J1Stress1"].std == pytest.approx(by_hand, rel=0.005)
 
 
 @pytest.mark.extended

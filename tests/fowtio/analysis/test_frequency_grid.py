@@ -8,7 +8,6 @@ import pytest
 
 import fowtio
 from fowtio.analysis.load_case_points import steady_case
-from fowtio.results.checks import all_alerts
 from fowtio_model.environment.current import Current
 from fowtio_model.environment.sea import SeaState, moments, wave_spectrum
 from fowtio_model.hydro.coefficients import excitation_at
@@ -29,7 +28,7 @@ def bundled(study, *names):
 
 def messages(model, cases, code, **changes):
     settings = replace(DEFAULT, **changes)
-    alerts = all_alerts(model, fowtio.analyse(model, cases, settings))
+    alerts = fowtio.analyse(model, cases, settings).alerts
     return " ".join(alert.message for alert in alerts if alert.code == code)
 
 
@@ -73,7 +72,7 @@ def test_the_harmonics_of_a_steady_rotor_are_resolved():
 def test_load_cases_with_grids_of_different_lengths_are_saved_whole(tlp, tmp_path):
     model, cases = tlp
     results = fowtio.analyse(model, cases)
-    assert len({len(result.omega) for result in results}) == 2
+    assert len({len(result.solution.omega) for result in results}) == 2
     fowtio.write_results(results, tmp_path)
     saved = fowtio.load_results(tmp_path / "results.nc")
     for result in results:
@@ -86,10 +85,12 @@ def test_tlp_heave_against_the_variance_of_an_oscillator(tlp):
     """A narrow resonance has the variance π S / (2 B C), with the force PSD S at its frequency."""
     model, (_, storm) = tlp
     (item,) = fowtio.analyse(replace(model, dofs=("heave",)), [storm], DEFAULT)
-    psd = item.spectra[:, item.channels.index("PtfmHeave")]
+    psd = item.solution.spectra[:, item.solution.channels.index("PtfmHeave")]
     k, impedance = psd.argmax(), item.response.dynamic_stiffness[:, 0, 0]
-    force, damping = psd[k] * abs(impedance[k]) ** 2, impedance[k].imag / item.omega[k]
-    resonant = moments(psd * (item.omega > 0.9 * item.omega[k]), item.omega, 0)
+    force, damping = psd[k] * abs(impedance[k]) ** 2, impedance[k].imag / item.solution.omega[k]
+    resonant = moments(
+        psd * (item.solution.omega > 0.9 * item.solution.omega[k]), item.solution.omega, 0
+    )
     expected = np.pi * force / (2 * damping * impedance[0].real)
     assert resonant == pytest.approx(expected, rel=0.01)  # the added mass varies with frequency
 
@@ -105,7 +106,7 @@ def test_tlp_heave_against_the_variance_of_an_oscillator(tlp):
 )
 def test_a_narrow_swell_keeps_its_height(tlp, sea):
     (item,) = fowtio.analyse(tlp[0], [replace(steady_case(0.0), sea=sea)], DEFAULT)
-    variance = moments(item.response.excitation.wave_spectrum[0], item.omega, 0)
+    variance = moments(item.response.excitation.wave_spectrum[0], item.solution.omega, 0)
     assert 4 * np.sqrt(variance) == pytest.approx(2.0, rel=0.015)  # the requirement for σ
 
 
@@ -192,7 +193,7 @@ def test_an_unresolved_load_case_is_independent_of_the_table(tlp):
     mild = replace(case, name="mild", sea=replace(storm.sea, significant_height=0.01))
     settings = replace(DEFAULT.linear, frequency_count=200, max_iterations=30)
     alone, among = (fowtio.analyse(model, cases, settings)[0] for cases in ([case], [case, mild]))
-    assert alone.unresolved_peaks
+    assert alone.solution.unresolved_peaks
     assert among.statistics.std == pytest.approx(alone.statistics.std, rel=2e-3)
 
 

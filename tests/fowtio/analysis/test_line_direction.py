@@ -6,7 +6,6 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.results.checks import all_alerts
 from fowtio.results.tables import _key_figures, _main_loads
 from fowtio_model.mooring.system import uplift_angles
 
@@ -29,7 +28,7 @@ def test_a_lifted_anchor_at_either_end_of_its_line(oc4):
         model = replace(oc4.model, mooring=mooring)
         results = fowtio.analyse(model, [calm])
         angles.append(uplift_angles(mooring, results["calm"].point.mean.mooring))
-        messages.append([a.message for a in all_alerts(model, results) if "lifted" in a.message])
+        messages.append([a.message for a in results.alerts if "lifted" in a.message])
     # The tolerance is that of the two equilibria.
     assert angles[1][:, ::-1] == pytest.approx(angles[0], rel=1e-4, nan_ok=True)
     assert len(messages[0]) == 1

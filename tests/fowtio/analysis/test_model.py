@@ -249,7 +249,7 @@ def test_a_model_written_in_python_is_a_linear_oscillator_in_heave():
         dofs=("heave",),
     )
     results = fowtio.analyse(model, [CALM], SETTINGS)
-    w, rao = results[0].omega, results[0].response.to_wave[0, :, 0]
+    w, rao = results[0].solution.omega, results[0].response.to_wave[0, :, 0]
     exact = force / (stiffness - (mass + added) * w**2 + 1j * damping * w)
     inside = (w > omega[0]) & (w < omega[-1])
     np.testing.assert_allclose(rao[inside], exact[inside], rtol=1e-5)  # single precision

@@ -95,9 +95,9 @@ def test_lines_in_a_current_have_the_mean_offset_of_the_waves_in_either_directio
     item, other = (fowtio.analyse(m, [case])[0] for m in (model, replace(model, mooring=lines)))
     std = item.statistics.select(["T[2]"]).std
     assert other.all_statistics.select(["T_a[2]"]).std == pytest.approx(std, rel=1e-3)
-    along = tension_along(item.point.system.mooring, item.mooring, item.response)[1]
+    along = tension_along(item.point.system.mooring, item.solution.mooring, item.response)[1]
     # The last station lies 21 m from the fairlead; σ differs by 2 % between anchor and fairlead.
-    assert np.sqrt(np.trapezoid(along[1, -1], item.omega)) == pytest.approx(std, rel=0.02)
+    assert np.sqrt(np.trapezoid(along[1, -1], item.solution.omega)) == pytest.approx(std, rel=0.02)
 
 
 def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):

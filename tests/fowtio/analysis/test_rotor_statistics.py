@@ -10,7 +10,6 @@ import pytest
 import fowtio
 from fowtio.analysis import simulation
 from fowtio.analysis.rotor_simulation import RotorSimulator
-from fowtio.results.checks import loads_alerts
 from fowtio.results.simulation import write_simulation_of
 from fowtio_model.dynamics.harmonic_balance import PASS_TOLERANCE
 from fowtio_model.loads.statistics import ESTIMATES
@@ -86,12 +85,12 @@ def test_limits_hold_in_steady_wind(study, run):
 
 
 def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
-    assert "rotor_convergence" not in [a.code for a in loads_alerts(rated.model, [rated])]
+    assert "rotor_convergence" not in [a.code for a in rated.alerts]
     monkeypatch.setattr(closed_loop, "MAX_PASSES", 1)
     result = run(realisations=16)
-    (alert,) = [a for a in loads_alerts(result.model, [result]) if a.code == "rotor_convergence"]
+    (alert,) = [a for a in result.alerts if a.code == "rotor_convergence"]
     assert "between the rotor's simulation and the floater" in alert.message
-    assert f"residual is {result.rotor_simulation.residual:.2g}" in alert.message
+    assert f"residual is {result.solution.rotor_simulation.residual:.2g}" in alert.message
 
 
 @pytest.mark.slow

@@ -73,8 +73,8 @@ def test_random_slider_positions(page, results):
 def test_the_load_case_and_its_spectra(page, results):
     """The 11-bit sixth root has an error of 1 % at the lower end of the five plotted decades."""
     assert_shown(page.statistics(0), results)
-    for shown, spectrum in zip(page.channels(0), results[0].spectra.T, strict=True):
-        exact = spectrum[np.abs(results[0].omega[:, None] - shown["omega"]).argmin(axis=0)]
+    for shown, spectrum in zip(page.channels(0), results[0].solution.spectra.T, strict=True):
+        exact = spectrum[np.abs(results[0].solution.omega[:, None] - shown["omega"]).argmin(axis=0)]
         values = list(shown["spectrum"].values())
         np.testing.assert_allclose(values, exact, rtol=0.012, atol=1e-7 * exact.max() + 1e-12)
 

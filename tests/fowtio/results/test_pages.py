@@ -60,10 +60,10 @@ def report(results, tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def sliders(oc4, tmp_path_factory):
+def sliders(oc4_loads, tmp_path_factory):
     """The explorer of the operating load case, with one further stop for each slider."""
     stops = {"HEIGHTS": 4, "PERIODS": 12, "GAMMAS": 1, "HEADINGS": 90, "INTENSITIES": 0.06}
-    operating = oc4.with_cases([oc4.named_case("operating")])
+    operating = results_of([oc4_loads["operating"]])
     with pytest.MonkeyPatch.context() as patch:
         for name, stop in stops.items():
             patch.setattr(variations, name, (float(stop),))
@@ -113,8 +113,10 @@ def numbers(text):
 
 def rao_of(result, channel):
     """Return the magnitudes of an RAO in its display unit, for a sea with one heading."""
-    k = result.channels.index(channel)
-    return display_unit(result.statistics.units[k])[1] * np.abs(result.channels.to_wave[0][:, k])
+    k = result.solution.channels.index(channel)
+    return display_unit(result.statistics.units[k])[1] * np.abs(
+        result.solution.channels.to_wave[0][:, k]
+    )
 
 
 def tooltip(browser):
@@ -157,8 +159,10 @@ def click(browser, selector):
 def test_the_explorer_reads_the_results_under_the_pointer(browser, report, results, channel, unit):
     """The page's storage adds up to 1.2 % to the rounding."""
     result = results[0]
-    hertz, k = result.omega / (2 * np.pi), result.channels.index(channel)
-    spectrum = display_unit(result.statistics.units[k])[1] ** 2 * 2 * np.pi * result.spectra[:, k]
+    hertz, k = result.solution.omega / (2 * np.pi), result.solution.channels.index(channel)
+    spectrum = (
+        display_unit(result.statistics.units[k])[1] ** 2 * 2 * np.pi * result.solution.spectra[:, k]
+    )
     browser.open(report.with_name(EXPLORER), f"#case=operating&channel={channel}")
     plots = {"transfer": (rao_of(result, channel), "/m"), "spectrum": (spectrum, "²/Hz")}
     for plot, (exact, per) in plots.items():
@@ -191,7 +195,7 @@ def test_a_tooltip_has_the_raos_of_all_load_cases(browser, report, results):
         for result, (value,) in zip(results, rows.values(), strict=True):
             rao = rao_of(result, "PtfmHeave")[::-1]
             near = np.interp(
-                period + np.array([-0.005, 0.005]), 2 * np.pi / result.omega[::-1], rao
+                period + np.array([-0.005, 0.005]), 2 * np.pi / result.solution.omega[::-1], rao
             )
             # Curves are drawn to a hundredth of a pixel, of 125 for the largest value.
             slack = THREE_DIGITS * value + 3e-4 * rao.max()
@@ -207,7 +211,7 @@ def test_the_arrow_keys_stop_on_the_peak_of_an_rao(browser, report, results):
         period, rows = tooltip(browser)
         ((value,),) = rows.values()
         read.append((value, period))
-    periods, rao = 2 * np.pi / results[0].omega, rao_of(results[0], "PtfmHeave")
+    periods, rao = 2 * np.pi / results[0].solution.omega, rao_of(results[0], "PtfmHeave")
     peak = np.where(periods < read[-1][1], rao, 0).argmax()
     assert max(read) == pytest.approx((rao[peak], periods[peak]), rel=THREE_DIGITS)
 
@@ -255,7 +259,7 @@ def test_a_mode_has_one_name(browser, flexible, flexible_report, linearised, cam
     assert {name: on_lines[name] for name in hertz} == pytest.approx(hertz)
 
     browser.open(flexible_report)
-    label = flexible.label(result.point)
+    label = flexible.analysed.label(result.point)
     rows = [row for row in table_rows(browser, "Table S1") if row[0] == label]
     assert {row[1]: numbers(row[3])[0] for row in rows} == pytest.approx(hertz, abs=1e-4)
 
@@ -335,7 +339,7 @@ def test_another_axis_ascends_and_has_the_same_raos(browser, report, results, fi
     where, rows = tooltip(browser)
     omega = {"Hz": 2 * np.pi * where, "rad/s": where, "s": 2 * np.pi / where}[unit]
     ((value, *_),) = rows.values()
-    exact = np.interp(omega, results[0].omega, rao_of(results[0], "PtfmSurge"))
+    exact = np.interp(omega, results[0].solution.omega, rao_of(results[0], "PtfmSurge"))
     assert value == pytest.approx(exact, rel=2 * THREE_DIGITS)
 
 

@@ -493,7 +493,7 @@ def _with_study(model, **changes):
 def _page(model, loads, folder, **more) -> str:
     """Return the report of a study without figures."""
     write_results(
-        results_of(model, [dataclasses.replace(item, model=model) for item in loads]),
+        results_of([dataclasses.replace(item, model=model) for item in loads]),
         folder,
         figures=False,
         **more,

@@ -284,7 +284,7 @@ def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
 
 @needs_rosco_files
 def test_the_report_of_planar_files(planar, tmp_path):
-    panels = next(drawings(planar, planar.case_results)).figure.panels
+    panels = next(drawings(planar.case_results)).figure.panels
     assert [p.title.split()[0] for p in panels[:4]] == ["Surge", "Heave", "Pitch", "Tower"]
     write_results(planar, tmp_path, figures=False)
     page = (tmp_path / "report.html").read_text(encoding="utf-8")

@@ -12,7 +12,6 @@ from fowtio.analysis.load_case_points import steady_case
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.lifetime.verdict.criteria import NO_BLADE_DATA, design_criteria
-from fowtio.results.checks import all_alerts
 from fowtio.results.tables import statistics_table
 from fowtio.study.from_deck import write_deck_study
 from fowtio.study.from_files import write_files_study
@@ -47,7 +46,7 @@ def solved(study, speed=16.0):
     """Return the statistics in steady wind, and the severities of the alerts by code."""
     model = fowtio.build(study)
     result = fowtio.analyse(model, [steady_case(speed)])[0]
-    return result.statistics, {alert.code: alert.severity for alert in all_alerts(model, [result])}
+    return result.statistics, {alert.code: alert.severity for alert in result.alerts}
 
 
 def spar(**parts):
@@ -124,7 +123,9 @@ def test_blade_data_ask_for_the_structure():
 @pytest.mark.extended
 def test_init_finds_blade_data(deck, tmp_path):
     path, _ = write_files_study(deck.parent, tmp_path / "study")
-    assert {"AeroFile", "EDFile", "../input/AeroDyn.dat"} <= set(path.read_text().split())
+    parts = fowtio.load(path).parts
+    assert parts.aerodyn.samefile(deck.parent / "AeroDyn.dat")
+    assert parts.elastodyn.is_file()
 
 
 @pytest.mark.extended
@@ -142,7 +143,7 @@ def test_blades_of_another_rotor_are_noticed():
     model = fowtio.build(spar(controller=None)).scaled("aerodynamics.blade.chord", 1.5)
     assert model.shear == pytest.approx(0.11)  # PLexp of the linearised deck
     results = fowtio.analyse(model, [steady_case(18.0)]).case_results
-    assert "linearisation" in {alert.code for alert in all_alerts(model, results)}
+    assert "linearisation" in {alert.code for alert in results.alerts}
 
 
 @pytest.mark.extended
@@ -151,7 +152,7 @@ def test_channels_are_marked_without_the_blade_model():
     model = fowtio.build(replace(study, settings=study.settings.linear))
     case = model.source.load_cases[0]
     result = fowtio.analyse(model, [case])[0]
-    assert "no_blade_data" in {alert.code for alert in all_alerts(model, [result])}
+    assert "no_blade_data" in {alert.code for alert in result.alerts}
     marked = {row[0] for row in statistics_table(result).rows if "too low" in row[1]}
     assert "TwrBsMxt" in marked
     assert "PtfmSurge" not in marked

@@ -51,7 +51,7 @@ def solved(folder, variant):
 
 
 def assert_means(result, variant, channels, tolerance):
-    means = dict(zip(result.channels.names, result.channels.mean, strict=True))
+    means = dict(zip(result.solution.channels.names, result.solution.channels.mean, strict=True))
     assert {c: means.get(c, 0.0) / unit(c)[0] for c in channels} == {
         c: pytest.approx(STORED[variant][c][0], rel=tolerance, abs=unit(c)[1]) for c in channels
     }
@@ -61,10 +61,10 @@ def assert_means(result, variant, channels, tolerance):
 def test_regular_waves(tmp_path, variant):
     """The waves have an amplitude of 1 m. The tolerance is the project's target of 5 %."""
     result, channels = solved(tmp_path, variant), [*MOTIONS, *TOWER, "T[1]", "T[2]", "T[3]"]
-    raos, omega = np.abs(result.channels.to_wave[0].T), result.response.excitation.omega
+    raos, omega = np.abs(result.solution.channels.to_wave[0].T), result.response.excitation.omega
     amplitude = {
         c: np.interp(2 * np.pi / PERIOD, omega, rao)
-        for c, rao in zip(result.channels.names, raos, strict=True)
+        for c, rao in zip(result.solution.channels.names, raos, strict=True)
     }
     found = {c: amplitude.get(c, 0.0) / unit(c)[0] for c in channels}
     assert found == pytest.approx({c: STORED[variant][c][1] for c in channels}, rel=0.05, abs=1e-4)
@@ -80,7 +80,9 @@ def test_regular_waves(tmp_path, variant):
 def test_a_rotor_that_turns_in_calm_air(tmp_path, variant, channel, to_si):
     """Its gyroscopic moment yaws the floater in head seas. If free, it does not follow the roll."""
     result = solved(tmp_path, variant)
-    rao = np.abs(result.channels.to_wave[0].T[result.channels.names.index(channel)])
+    rao = np.abs(
+        result.solution.channels.to_wave[0].T[result.solution.channels.names.index(channel)]
+    )
     found = np.interp(2 * np.pi / PERIOD, result.response.excitation.omega, rao)
     assert found / to_si == pytest.approx(STORED[variant][channel][1], rel=0.05)
 
