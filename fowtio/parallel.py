@@ -7,7 +7,7 @@ import time
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import copy_context
 from functools import partial
 from multiprocessing import parent_process
@@ -81,18 +81,17 @@ def workers(
         with threadpool_limits(1), joblib.parallel_config("threading", n_jobs=jobs):
             yield run_tasks
     elif jobs is None:
-        yield partial(run_tasks, spread=_where_faster)
+        with _safe_path():
+            yield partial(run_tasks, spread=_where_faster)
     else:
-        with _processes(jobs):
+        with _safe_path(), _processes(jobs):
             yield run_tasks
 
 
-@contextmanager
-def _processes(count: int) -> Iterator[None]:
+def _processes(count: int) -> AbstractContextManager:
     # joblib replaces a worker that was idle or has grown, and loses no task by that.
     warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
-    with _safe_path(), joblib.parallel_config("loky", n_jobs=count, inner_max_num_threads=1):
-        yield
+    return joblib.parallel_config("loky", n_jobs=count, inner_max_num_threads=1)
 
 
 @contextmanager

@@ -51,7 +51,7 @@ class Picture:
 
     def _repr_html_(self) -> str:
         """The figure with its caption, for reports and notebooks."""
-        name = f' id="{self.name}"' if self.name else ""
+        name = f' id="{escape(self.name)}"' if self.name else ""
         return (
             f"<figure{name}><figcaption><strong>{escape(self.title)}.</strong> "
             f"{escape(self.caption)}</figcaption>\n{self.html}</figure>"

@@ -279,7 +279,8 @@ class Table:
             size += " long"
         note = f'<p class="note">{escape(self.note)}</p>' if self.note else ""
         return (
-            f'<div class="table {self.name}{size}"><table><caption>{escape(self.title)}</caption>\n'
+            f'<div class="table {escape(self.name)}{size}"><table>'
+            f"<caption>{escape(self.title)}</caption>\n"
             f"<thead><tr>{head}</tr></thead>\n<tbody>{body}</tbody></table>{note}</div>"
         )
 

@@ -22,7 +22,7 @@ from fowtio.report.table import Table, joined, marked
 from fowtio.results.analysis import StudyModel, build
 from fowtio.results.collect import Keep, collect_results, solve_study
 from fowtio.results.explorer.page import write_explorer
-from fowtio.results.farm import FarmResults, run_farm
+from fowtio.results.farm import run_farm
 from fowtio.results.inputs import provenance_of
 from fowtio.results.key_figures import governing_figures
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
@@ -124,38 +124,36 @@ def _subfolder(out: Path | None, label: str) -> Path:
 def _run(study: Study, folder: Path, options: RunOptions, run: Callable[..., list]) -> Document:
     """Analyse a study or farm, and write its files if any load case has a result."""
     require_writable(folder)
-    results: FarmResults | StudyResults
-    explorer_files = {}
     if study.farm is not None:
         if options.sensitivities:
             raise ModelError(f"{study.path}: --sensitivities needs a single floater, not a farm")
-        results = run_farm(build_farm(study))
-        document = farm_document(results, "report")
-    else:
-        model = build(study.with_needed_linearisations())
-        _check_study_size(model, len({c.variant for c in study.variants}), options.figures)
-        # The checks of a model also read its files, so other files must not continue a run.
-        files = [(str(file.path), file.sha256) for file in provenance_of(model).files]
-        is_short = len(model.cases) == 1 and not (study.variants or options.sensitivities)
-        with unfinished_folder(None if is_short else content_key(files)) as unfinished:
-            work = Work(run, unfinished)
-            results = solve_study(model, Keep(), work, ArrayStore())
-            document = run_document(results, sheets=options.sheets)
-            if options.sensitivities and results.case_results:
-                document = with_sensitivities(document, _sensitivities(results, work))
-        if options.figures and not has_errors(results.alerts):
-            explorer_files[EXPLORER] = partial(write_explorer, [results], brief=True)
+        farm = run_farm(build_farm(study))
+        document = farm_document(farm, "report")
+        return _written(document, folder, options) if farm.case_results else document
 
-    if not results.case_results:
-        return document
-    document = replace(
-        document,
-        cover=document.cover if options.figures else None,
-        attachments={**document.attachments, **explorer_files},
-        data={**document.data, "folder": folder},
-    )
+    model = build(study.with_needed_linearisations())
+    _check_study_size(model, len({c.variant for c in study.variants}), options.figures)
+    # The checks of a model also read its files, so other files must not continue a run.
+    files = [(str(file.path), file.sha256) for file in provenance_of(model).files]
+    is_short = len(model.cases) == 1 and not (study.variants or options.sensitivities)
+    with unfinished_folder(None if is_short else content_key(files)) as unfinished:
+        work = Work(run, unfinished)
+        results = solve_study(model, Keep(), work, ArrayStore())
+        document = run_document(results, sheets=options.sheets)
+        if not results.case_results:
+            return document
+        if options.sensitivities:
+            document = with_sensitivities(document, _sensitivities(results, work))
+        if options.figures and not has_errors(results.alerts):
+            explorer = {EXPLORER: partial(write_explorer, [results], brief=True)}
+            document = replace(document, attachments={**document.attachments, **explorer})
+        return _written(document, folder, options)
+
+
+def _written(document: Document, folder: Path, options: RunOptions) -> Document:
+    cover = document.cover if options.figures else None
     return write_document(
-        document,
+        replace(document, cover=cover, data={**document.data, "folder": folder}),
         folder,
         figures=options.figures,
         images=options.images,

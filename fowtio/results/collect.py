@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -48,8 +49,12 @@ class Keep(Reduction):
     solutions: bool = False
     omitted: tuple[str, ...] = ()
     drift_of: str = ""
-    max_cases = 64
     classes = STORED_CLASSES
+
+    @property
+    def max_cases(self) -> int:
+        """Attached solutions stay in memory anyway, whereas spectra leave it with each task."""
+        return sys.maxsize if self.solutions else 64
 
     def of_point(self, model: Model, point: OperatingPoint) -> Any:
         """Return the point, or its values."""

@@ -133,8 +133,12 @@ class Reduction:
     """
 
     implausible: bool = False
-    max_cases: ClassVar[int] = 256  # of one operating point in a task, which finds it again
     classes: ClassVar[Mapping[str, type]] = {}  # of which the kept values consist, for files
+
+    @property
+    def max_cases(self) -> int:
+        """The load cases of one operating point in a task; each task finds the point again."""
+        return 256
 
     def of_point(self, model: Model, point: OperatingPoint) -> Any:
         """Return what is kept of an operating point, after its load cases are solved."""
