@@ -42,7 +42,6 @@ from fowtio.results.analysis import StudyModel as StudyModel
 from fowtio.results.analysis import analyse as analyse
 from fowtio.results.analysis import build as build
 from fowtio.results.analysis import run_study as run_study
-from fowtio.results.case_result import CaseResult as CaseResult
 from fowtio.results.farm import FarmResults as FarmResults
 from fowtio.results.farm import analyse_farm as analyse_farm
 from fowtio.results.report.campbell import Campbell as Campbell

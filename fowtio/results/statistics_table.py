@@ -29,7 +29,7 @@ class ShownAsTable:
 
 
 class StatisticsTable(ShownAsTable, Statistics, Mapping[str, ChannelStatistics]):
-    """The statistics of one load case; `statistics["TwrBsMyt"].std` is one of them."""
+    """The statistics of load cases; `statistics["TwrBsMyt"].std` is one of them."""
 
     __eq__, __hash__ = object.__eq__, object.__hash__
 
@@ -42,6 +42,9 @@ class StatisticsTable(ShownAsTable, Statistics, Mapping[str, ChannelStatistics])
         return len(self.names)
 
     def _shown(self) -> tuple[str, pd.DataFrame]:
+        if self.mean.ndim > 1:
+            heading = f"Standard deviations in {len(self.mean)} load cases"
+            return heading, pd.DataFrame(self.std.T, pd.Index(self.names, name="channel"))
         main = ["unit", *(STATISTIC_KEYS[name] for name in ESTIMATES)]
         return f"Statistics of {len(self.names)} channels", statistics_frame(self)[main]
 

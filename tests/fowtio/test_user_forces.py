@@ -39,7 +39,7 @@ def test_a_damper_of_exponent_two_is_quadratic_damping(page):
 
 def test_the_buoy_obeys_its_equation_and_loads_the_platform(page):
     result = page.coupled["swell"]
-    omega, channels = result.omega, result.channels
+    omega, channels = result.solution.omega, result.solution.channels
     rao = dict(zip(channels.names, channels.to_wave[0].T, strict=True))
     stroke = rao["buoy.heave"] - (rao["PtfmHeave"] - 60.0 * rao["PtfmPitch"])
     link = 1e5 + 2e5j * omega

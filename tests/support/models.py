@@ -8,6 +8,7 @@ from pathlib import Path
 import fowtio
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.results import CaseSolution
+from fowtio.results.case_result import CaseResult
 from fowtio.results.checks import all_alerts
 from fowtio_model.reuse import read_only
 from tests.support import ROOT
@@ -32,7 +33,7 @@ def results_of(solutions: Iterable[CaseSolution]) -> fowtio.StudyResults:
         model=first.model, settings=first.settings, cases=(), points=tuple(i.point for i in items)
     )
     results = fowtio.StudyResults(
-        case_results=tuple(map(fowtio.CaseResult.of, items)),
+        case_results=tuple(map(CaseResult.of, items)),
         alerts=(),
         known_points=points.with_cases([item.case for item in items]),
     )

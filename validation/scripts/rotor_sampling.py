@@ -23,6 +23,7 @@ import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.analysis.turbine.controlled import FEWEST_RECORDS
+from fowtio.results.case_result import CaseResult
 from fowtio_model.environment.sea import SeaState
 
 FOLDER = Path(__file__).parent.parent
@@ -39,7 +40,7 @@ def load_case(speed: float, height: float, period: float, heading: float) -> Loa
     return LoadCase(name=f"{speed} m/s, Hs {height} m", wind_speed=speed, turbulence="B", sea=sea)
 
 
-def compare(result: fowtio.CaseResult, other: fowtio.CaseResult) -> str:
+def compare(result: CaseResult, other: CaseResult) -> str:
     """Return one line about the differences of two results."""
     names = [
         n for n, std in zip(other.statistics.names, other.statistics.std, strict=True) if std > 1e-6

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -97,10 +97,11 @@ def _write_results(
         files += write(document, folder).files
     # The designs are replaced together, so that none of an earlier search remains.
     target = path_inside(folder, "designs")
-    with _noting_file_in_use(in_use), results_folder(target, "designs") as temporary:
-        for name, stage in result.stages.items():
-            if result.unfinished and not stage.passes:
-                continue
+    stages = {name: s for name, s in result.stages.items() if s.passes or not result.unfinished}
+    is_needed = stages or target.exists()
+    replacing = results_folder(target, "designs") if is_needed else nullcontext(target)
+    with _noting_file_in_use(in_use), replacing as temporary:
+        for name, stage in stages.items():
             log.info(f"writing the design of stage {name}")
             place = path_inside(temporary, safe_name(name))
             if verified := stage.verification:

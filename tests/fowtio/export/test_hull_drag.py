@@ -69,9 +69,9 @@ def test_a_forced_plate_follows_morisons_equation(tmp_path, interface, current, 
     assert record["Position"] == pytest.approx(exact, abs=(OMEGA * 0.05) ** 2)  # second order
 
 
-def test_few_elements_have_the_drag_of_members_and_matrix(oc4):
+def test_few_elements_have_the_drag_of_members_and_matrix(oc4_loads):
     """In an oblique current, and with a damping matrix that is not symmetric."""
-    (result,) = fowtio.analyse(oc4.model, [oc4.named_case("white_noise")])
+    result = oc4_loads["white_noise"]
     system = result.point.system
     current = np.tile([0.4, 0.2, 0.0], (len(system.drag), 1))
     matrix = np.diag([1e6, 1e6, 3e6, 3e10, 3e10, 4e9]) + 1e8 * np.eye(6, k=4)

@@ -65,9 +65,11 @@ def test_rigid_locks_give_the_raos_of_the_penalty_springs(lock):
     assert [dof for dof in PLATFORM_DOFS if dof in found.states] == list(model.dofs[:-1])
 
     result = fowtio.analyse(model, [CASE])[0]
-    in_waves = (result.omega > 0.3) & (result.omega < 3.0)
-    raos = found.frequency_response(result.omega[in_waves])[..., 0]
+    in_waves = (result.solution.omega > 0.3) & (result.solution.omega < 3.0)
+    raos = found.frequency_response(result.solution.omega[in_waves])[..., 0]
     for name in ("TTDspFA", "TwrBsMyt", "NcIMUTAxs", "T[2]"):
-        expected = result.channels.to_wave[0, in_waves, result.channels.index(name)]
+        expected = result.solution.channels.to_wave[
+            0, in_waves, result.solution.channels.index(name)
+        ]
         size = np.maximum(np.abs(expected), 0.1 * np.abs(expected).max())
         assert (np.abs(raos[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name

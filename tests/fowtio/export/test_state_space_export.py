@@ -55,8 +55,8 @@ def results(controlled):
 
 def assert_raos(model, result, names):
     """Compare with the required 2 %, of the RAO or of a tenth of its peak."""
-    at = np.flatnonzero((result.omega > 0.032) & (result.omega < 3.14))[::2]
-    omega, channels = result.omega[at], result.channels
+    at = np.flatnonzero((result.solution.omega > 0.032) & (result.solution.omega < 3.14))[::2]
+    omega, channels = result.solution.omega[at], result.solution.channels
     found = model.to_control()[names, :](1j * omega, squeeze=False)
     found[:, 0] *= np.exp(1j * omega * model.time_advance)
     for k, raos in enumerate([channels.to_wave[0], channels.to_wind][: len(model.inputs)]):
@@ -131,11 +131,13 @@ def test_the_tangent_with_dynamic_inflow_follows_the_simulation(results, wind):
 
 def test_a_simulation_with_advanced_waves_is_in_phase(closed, results):
     result, time = results[0], np.arange(0, 1500, 0.1)
-    k, u = np.searchsorted(result.omega, 0.6), np.zeros((len(time), len(closed.inputs)))
-    u[:, 0] = np.cos(result.omega[k] * (time + closed.time_advance)) * np.minimum(time / 300, 1)
+    k, u = np.searchsorted(result.solution.omega, 0.6), np.zeros((len(time), len(closed.inputs)))
+    u[:, 0] = np.cos(result.solution.omega[k] * (time + closed.time_advance)) * np.minimum(
+        time / 300, 1
+    )
     found = scipy.signal.lsim(closed.to_scipy(), u, time)[1][:, closed.outputs.index("PtfmPitch")]
-    rao = result.channels.to_wave[0, k, result.channels.index("PtfmPitch")]
-    error = found - (rao * np.exp(1j * result.omega[k] * time)).real
+    rao = result.solution.channels.to_wave[0, k, result.solution.channels.index("PtfmPitch")]
+    error = found - (rao * np.exp(1j * result.solution.omega[k] * time)).real
     assert np.abs(error[-500:]).max() < 0.02 * abs(rao)
 
 
@@ -148,7 +150,7 @@ def test_the_matlab_file(plant, tmp_path):
 
 def test_a_wrong_phase_and_an_unstable_pole_are_reported(closed, results):
     wrong = replace(closed.check, exported=closed.check.reference * np.exp(0.03j))
-    assert "by 3.0 %" in list(check_alerts(wrong, results[0]))[-1].message
+    assert "by 3.0 %" in list(check_alerts(wrong, results[0].solution))[-1].message
     assert not list(stability_alerts(closed.A))
     assert list(stability_alerts(closed.A + 0.01 * np.eye(len(closed.A))))
 
@@ -188,8 +190,11 @@ def test_the_elastic_turbine(idling):
     assert {"edge1_sine", "drivetrain", "rotor_speed"} <= set(found.states)
     assert "RootMyb1" not in found.outputs  # of a single blade, which has the cyclic part too
     assert not list(stability_alerts(found.A))
-    inside, channels = (result.omega > 0.032) & (result.omega < 3.14), result.channels
-    gain = found.frequency_response(result.omega[inside])[..., 0]
+    inside, channels = (
+        (result.solution.omega > 0.032) & (result.solution.omega < 3.14),
+        result.solution.channels,
+    )
+    gain = found.frequency_response(result.solution.omega[inside])[..., 0]
     for name in ("PtfmPitch", "RotSpeed", "TwrBsMyt", "TwrBsMxt", "RootMyb1_collective"):
         expected = channels.to_wind[inside, channels.index(name.removesuffix("_collective"))]
         size = np.maximum(np.abs(expected), 0.1 * np.abs(expected).max())
@@ -249,8 +254,11 @@ def test_weakly_damped_lines_resonate_between_the_frequencies_of_the_load_case(o
     assert found.check.passed
     result = fowtio.analyse(model, [case], fowtio.Settings(frequency_count=1700))[0]
     assert result.response.lines.resolved
-    inside, channels = (result.omega > 0.032) & (result.omega < 3.14), result.channels
-    gain = found.frequency_response(result.omega[inside])[..., 0]
+    inside, channels = (
+        (result.solution.omega > 0.032) & (result.solution.omega < 3.14),
+        result.solution.channels,
+    )
+    gain = found.frequency_response(result.solution.omega[inside])[..., 0]
     for name in ("PtfmSurge", "PtfmPitch", "T[1]", "T[2]", "T_a[1]"):
         expected = channels.to_wave[0, inside, channels.index(name)]
         size = np.maximum(np.abs(expected), 0.1 * np.abs(expected).max())

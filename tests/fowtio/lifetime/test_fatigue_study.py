@@ -83,7 +83,7 @@ def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
     around = moments_around(rows, three.tower)
     for k, item in enumerate(fowtio.analyse(three.model, STATES)):
         spectra = [stress_spectrum(item, row) for row in rows]
-        m0 = moments(np.array(spectra), item.omega, 0)
+        m0 = moments(np.array(spectra), item.solution.omega, 0)
         assert around[k, :, 0] == pytest.approx(m0, rel=1e-6)  # single precision in the residual
 
 

@@ -232,4 +232,5 @@ def test_a_current_without_a_power_law_is_not_lost_in_the_hand_over(oc4, tmp_pat
 
     (tmp_path / "handover.fowt").write_text(selected.text(tmp_path), encoding="utf-8")
     written = fowtio.load(tmp_path / "handover.fowt").cases[0].current
-    assert asdict(written) == pytest.approx(asdict(current))
+    assert written.table == current.table
+    assert asdict(written) | {"table": 0} == pytest.approx(asdict(current) | {"table": 0})

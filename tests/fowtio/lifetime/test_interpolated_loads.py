@@ -153,7 +153,7 @@ def test_the_gains_of_one_sea_give_the_response_to_another(oc4):
     first = replace(oc4.named_case("operating"), sea=sea(2.0, 10.0))
     other = replace(first, name="other", sea=sea(3.0, 7.0, HEADINGS[25]))
     solved = fowtio.analyse(oc4.model, [first, other], fowtio.Settings(del_method="dirlik"))
-    found, names = gains(solved[0]), ["TwrBsMyt", "TwrBsMxt", "NcIMUTAys", "PtfmHeave"]
+    found, names = gains(solved[0].solution), ["TwrBsMyt", "TwrBsMxt", "NcIMUTAys", "PtfmHeave"]
     variance = found.waves[:, 25] @ (wave_spectrum(other.sea, OMEGA) * np.diff(EDGES))
     std = np.sqrt(variance + found.non_wave_moments[:, 0])[list(map(found.names.index, names))]
     assert std == pytest.approx(solved[1].statistics.select(names).std, rel=0.03)

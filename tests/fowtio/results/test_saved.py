@@ -16,6 +16,7 @@ import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.lazy import h5py
 from fowtio.results import runner
+from fowtio.results.case_result import CaseResult
 from tests.support import ROOT
 
 
@@ -48,7 +49,7 @@ def html_tables(folder):
 def test_stored_results_have_load_cases_resultants_alerts_and_variants(folder):
     saved = fowtio.load_results(folder)
     storm = saved["storm"]
-    assert (type(saved), type(storm)) == (fowtio.StudyResults, fowtio.CaseResult)
+    assert (type(saved), type(storm)) == (fowtio.StudyResults, CaseResult)
     assert [case.name for case in saved.cases] == ["storm", "gale"]
     assert (storm.case.sea.significant_height, saved.settings.frequency_count) == (9, 50)
     assert storm.case.sea.heading == pytest.approx(np.radians(30))

@@ -21,7 +21,6 @@ from hypothesis import strategies as st
 from PIL import Image
 
 import fowtio
-from fowtio import CaseResult
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.simulation import Realisation, simulate_channels
@@ -32,6 +31,7 @@ from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook
 from fowtio.resources import template_folder
 from fowtio.results import tables
+from fowtio.results.case_result import CaseResult
 from fowtio.results.inputs import provenance_of
 from fowtio.results.model_tables import contributions
 from fowtio.results.report.run import write_results

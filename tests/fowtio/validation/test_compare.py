@@ -145,7 +145,7 @@ def test_a_deck_takes_the_conditions_of_a_record(oc4_folder):
     comparison = fowtio.compare(sources)
     model, record = (side.value("TwrBsMyt", "std") for side in comparison.cases[0].sides)
     assert model == pytest.approx(record, rel=0.05)
-    assert not comparison.alerts
+    assert [alert.code for alert in comparison.alerts] == ["omitted_physics"]  # not the conditions
 
 
 def test_a_folder_of_records_is_validated(cli, oc4_folder, tmp_path):

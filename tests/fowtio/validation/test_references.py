@@ -212,13 +212,15 @@ def test_a_small_difference_of_means_does_not_fail(results, difference, named, v
 
 def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
     """At 1:64, with a pitch RAO that is 25 % too large. The grid moves the model by under 0.1 %."""
-    item, inside = results[0], (results[0].omega > 0.3) & (results[0].omega < 2)
-    pitch, moment = (item.channels.index(name) for name in ("PtfmPitch", "TwrBsMyt"))
+    item, inside = results[0], (results[0].solution.omega > 0.3) & (results[0].solution.omega < 2)
+    pitch, moment = (item.solution.channels.index(name) for name in ("PtfmPitch", "TwrBsMyt"))
     columns = {
-        "Period (s)": 2 * np.pi / item.omega / 8,
-        "Pitch RAO (deg/cm)": 1.25 * 0.64 * np.degrees(abs(item.channels.to_wave[0, :, pitch])),
+        "Period (s)": 2 * np.pi / item.solution.omega / 8,
+        "Pitch RAO (deg/cm)": 1.25
+        * 0.64
+        * np.degrees(abs(item.solution.channels.to_wave[0, :, pitch])),
         "Pitch phase (deg)": 0.0,
-        "TwrBsMyt PSD ((N m)^2/Hz)": item.spectra[:, moment] * 2 * np.pi / 64**8.5,
+        "TwrBsMyt PSD ((N m)^2/Hz)": item.solution.spectra[:, moment] * 2 * np.pi / 64**8.5,
     }
     table, reference = pd.DataFrame(columns)[inside], replace(SEA, scale=64)
     table.to_csv(tmp_path / "table.csv", index=False)

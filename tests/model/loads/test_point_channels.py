@@ -146,7 +146,7 @@ def in_oblique_wind():
 @pytest.mark.extended
 def test_a_point_on_the_nacelle_yaws_with_it(in_oblique_wind):
     """The magnitude of the acceleration does not depend on the axes, so it is that of NcIMUTA."""
-    channels = in_oblique_wind.channels
+    channels = in_oblique_wind.solution.channels
     found = np.linalg.norm(raos(channels, along_axes("TA", IMU)), axis=1)
     expected = np.linalg.norm(raos(channels, [f"NcIMUTA{axis}s" for axis in "xyz"]), axis=1)
     assert error_of_peak(found, expected) < 1e-3
@@ -181,14 +181,17 @@ def test_simulate_and_the_fmu_agree_with_run(tmp_path):
     case = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea)
     results = fowtio.analyse(model, [case])
     result = results[0]
-    names = [name for name in result.channels.names if "@" in name]
+    names = [name for name in result.solution.channels.names if "@" in name]
     assert len(names) == 20
 
     def rao_errors(elevation, series):
         """Compare periodic records in steps of 0.25 s with the RAOs, weighted by the waves."""
         omega = 2 * np.pi * np.fft.rfftfreq(len(elevation), 0.25)
         waves = np.fft.rfft(elevation)
-        of_run = [np.interp(omega, result.omega, rao) for rao in raos(result.channels, names).T]
+        of_run = [
+            np.interp(omega, result.solution.omega, rao)
+            for rao in raos(result.solution.channels, names).T
+        ]
         band = omega > 0.4  # the drag excites the slow motions incoherently
         expected = (np.array(of_run) * waves)[:, band]
         found = np.fft.rfft(series)[:, band]

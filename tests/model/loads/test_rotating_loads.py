@@ -16,7 +16,11 @@ def test_a_whirling_moment_is_seen_by_the_blade_at_the_right_side_band(oc4_folde
     case = fowtio.LoadCase(name="waves", wind_speed=18.0, turbulence=None, sea=sea)
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     (result,) = fowtio.analyse(model, [case], fowtio.Settings(frequency_count=200))
-    point, omega, weights = result.point, result.omega, integration_weights(result.omega)
+    point, omega, weights = (
+        result.point,
+        result.solution.omega,
+        integration_weights(result.solution.omega),
+    )
     speed = point.system.linear_turbine.state.rotor_speed
     amplitude = np.sqrt(2 * result.response.excitation.wave_spectrum[0] * weights)
     waves = np.flatnonzero(amplitude)

@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.analyse import solve_model
 from fowtio.results.checks import loads_alerts
 from fowtio_model.dynamics.periodic_record import PeriodicRecord
 from fowtio_model.environment.current import Current
@@ -72,7 +73,7 @@ def test_a_long_wave_loads_a_line_as_a_current_of_its_velocity_does(semi):
 def test_the_linear_analysis_warns_if_the_shape_of_a_line_changes_much(semi, height, is_warned):
     (storm,) = study_of("semi_15mw").cases
     case = replace(storm, turbulence=None, sea=replace(storm.sea, significant_height=height))
-    alerts = loads_alerts(semi, list(fowtio.analyse(semi, [case], semi.settings.linear)))
+    alerts = loads_alerts(semi, solve_model(semi, [case], semi.settings.linear))
     assert any(alert.code == "line_shape" for alert in alerts) == is_warned
 
 

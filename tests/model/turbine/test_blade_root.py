@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import fowtio
-from fowtio import CaseResult
 from fowtio.analysis.analyse import solve_cases
+from fowtio.results.case_result import CaseResult
 from fowtio.results.tables import statistics_table
 from fowtio.study.building.operating_points import assemble_study
 from fowtio_model.environment.sea import SeaState
