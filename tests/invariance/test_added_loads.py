@@ -145,7 +145,7 @@ class DashpotInTime(Dashpot):
 def test_each_kind_of_force_reaches_the_simulated_tower_loads(model, kind):
     def simulated(force):
         (result,) = fowtio.analyse(replace(model, forces=(force,)), [CALM]).case_results
-        return simulate_channels(result, Realisation(count=800, step=0.25))["TwrBsMyt"]
+        return simulate_channels(result.solution, Realisation(count=800, step=0.25))["TwrBsMyt"]
 
     row = along_x(model, 87.6)
     matrix = 5e4 * np.outer(row, row)

@@ -45,5 +45,6 @@ def test_results_are_short_and_have_tables(oc4, oc4_loads):
     for result in parts:
         assert len(repr(result)) < 700, type(result).__name__
         assert "\n" not in repr(result)
-    assert "Natural periods" in fowtio.analyse(oc4.model, oc4.cases[:1])._repr_html_()
-    assert "PtfmPitch" in item._repr_html_()
+    results = fowtio.analyse(oc4.model, oc4.cases[:1])
+    assert "Natural periods" in results._repr_html_()
+    assert "PtfmPitch" in results[0]._repr_html_()

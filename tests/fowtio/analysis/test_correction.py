@@ -155,7 +155,7 @@ def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     surge, sway = item.largest["PtfmSurge"], item.largest["PtfmSway"]
     assert max(surge, sway) < item.largest[OFFSET] < np.hypot(surge, sway)
     assert OFFSET in item.correction.channels
-    np.testing.assert_array_equal(item.spectra, taut[0].spectra)
+    np.testing.assert_array_equal(item.spectral.total, taut[0].spectral.total)
     assert "corrected" in codes(results, "info")
     assert "taut_line" not in codes(results, "warning")
     assert "tensions and horizontal motions in 'storm'" in tables.summary([item]).note

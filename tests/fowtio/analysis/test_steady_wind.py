@@ -46,7 +46,7 @@ def baseline(oc4_folder):
 
 
 def test_run_and_simulate_agree_with_openfast_near_rated(near_rated):
-    series = simulate_channels(near_rated, Realisation(count=6000, step=0.1))
+    series = simulate_channels(near_rated.solution, Realisation(count=6000, step=0.1))
     for name, (mean, std) in NEAR_RATED.items():
         found = near_rated.statistics[name]
         assert [found.mean, series[name].mean()] == pytest.approx([mean] * 2, rel=0.005), name
@@ -63,4 +63,4 @@ def test_the_torque_of_the_baseline_controller_saturates(baseline):
 
 def test_far_from_a_switch_nothing_is_simulated(baseline):
     results = fowtio.analyse(baseline, [steady(8.0, 4.0), steady(18.0, 4.0)])
-    assert [result.rotor_simulation for result in results] == [None, None]
+    assert [result.solution.rotor_simulation for result in results] == [None, None]

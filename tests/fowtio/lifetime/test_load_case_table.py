@@ -30,7 +30,6 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
-from fowtio.results.simulation import simulated_series
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.load_case_table import read_load_cases
 from fowtio.study.study_file import DesignLimits
@@ -143,7 +142,7 @@ def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
 def test_histories_have_the_periodic_loads_and_the_dels_of_the_analysis(study):
     """Gravity gives the edgewise moment the kurtosis of a sine, 1.5, not that of noise, 3."""
     (item,) = fowtio.analyse(study.loads.model, study.loads.cases[1:2], study.loads.settings)
-    series = simulated_series(item, duration=1200.0, step=0.04)
+    series = item.time_series(duration=1200.0, step=0.04)
     found = item.statistics.select(["RootMxb1", "RootMyb1", "YawBrMyp", "TwrBsMzt", "TwrBsMyt"])
     data = 1e3 * np.column_stack([series.channel(name) for name in found.names])
     assert series.names[2:] == item.statistics.names

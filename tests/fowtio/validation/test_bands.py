@@ -38,7 +38,7 @@ def validated(oc4, record, excitation=None, discard=1000.0, **options):
     results = fowtio.analyse(model, oc4.cases[:1])
     reference = Reference(case="white_noise", discard=discard, **options)
     found = fowtio.validate(results, reference, series=record, quadratic_drag=False)
-    return StudyValidation(operating_points=results, comparisons=(found,))
+    return StudyValidation(operating_points=results.analysed, comparisons=(found,))
 
 
 @pytest.mark.extended

@@ -94,5 +94,7 @@ def test_a_recorded_wind_keeps_its_mean(oc4_folder, period):
     time = np.arange(0.0, 300.0, STEP)
     wind = 8.5 + np.cos(2 * np.pi * time / period)
     given = Realisation(count=len(time), step=STEP, rotor_wind=wind)
-    simulated = simulate_channels(result, given)["RotorWind"]  # about the load case's 8 m/s
+    simulated = simulate_channels(result.solution, given)[
+        "RotorWind"
+    ]  # about the load case's 8 m/s
     assert 8.0 + simulated.mean() == pytest.approx(wind.mean(), abs=1e-6)

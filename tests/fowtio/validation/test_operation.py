@@ -105,7 +105,7 @@ def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     reference = next(r for r in recorded.model.source.study.references if r.case == "op18")
     series = read_timeseries(oc4_folder / "reference" / "op18.outb")
     prediction = fowtio.analyse(recorded.model, [state], fowtio.Settings(realisations=16))[0]
-    records = reference_records(reference, prediction, [series])
+    records = reference_records(reference, prediction.solution, [series])
     turbulence = point.wind
 
     def effective(*without):

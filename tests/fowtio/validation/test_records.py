@@ -265,7 +265,7 @@ def test_waves_and_wind_that_were_recorded_elsewhere(oc4_folder, storm_run, tmp_
     set_inputs(storm_run / "InflowWind.dat", WindVziList=30)
     study = infer_study(deck, [record], tmp_path).study
     (result,) = fowtio.analyse(fowtio.build(study))
-    records = reference_records(study.references[0], result)
+    records = reference_records(study.references[0], result.solution)
     speeds = result.case.wind_speed, records.cut(records.wind)[0].mean()
     assert speeds == pytest.approx([recorded * 3**0.14] * 2, rel=2e-3)  # rounding
     assert study.references[0].probe == (-50, 0)

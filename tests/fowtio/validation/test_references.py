@@ -133,7 +133,7 @@ def test_the_headline_passes_over_a_resonance_that_no_record_reaches(
     )
     alert = Alert(severity="warning", code=code, message="The surge keeps growing.")
     comparison = replace(comparison, channels=(channel,), alerts=(alert,))
-    found = StudyValidation(operating_points=results, comparisons=(comparison,))
+    found = StudyValidation(operating_points=results.analysed, comparisons=(comparison,))
     for text in (headline(found).reason, case_remark(comparison), found.groups[0].statement):
         assert named in text
 
@@ -147,7 +147,7 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     data = frame[["PtfmHeave", "T[2]"]].iloc[:rows].copy()
     data["T[2]"] += (factor - 1) * data["T[2]"].mean()
     comparison = fowtio.validate(results, SEA, series=data)
-    found = StudyValidation(operating_points=results, comparisons=(comparison,))
+    found = StudyValidation(operating_points=results.analysed, comparisons=(comparison,))
     document, (table,) = validation_document(found), comparison.tables
     keys, cover = plain(document), document.cover.verdicts[0]
     assert (keys["verdict"], keys["passed"]) == (verdict, passed)
@@ -227,7 +227,9 @@ def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
     found = fowtio.validate(results, reference, series=tmp_path / "table.csv")
     assert [c.quantity for c in found.checks] == [*["rao"] * 5, "std", "std", "equivalent"]
     assert [c.error for c in found.checks] == pytest.approx([*[0.2] * 5, -0.2, 0, 0], abs=1e-3)
-    document = validation_document(StudyValidation(operating_points=results, comparisons=(found,)))
+    document = validation_document(
+        StudyValidation(operating_points=results.analysed, comparisons=(found,))
+    )
     assert (plain(document)["verdict"], len(list(document.drawings()))) == ("fail", 1)
     with pytest.raises(ModelError, match="FroudeScale"):
         fowtio.validate(results, SEA, series=table)
@@ -237,7 +239,7 @@ def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
 
 def test_the_hub_wind_is_that_along_the_wind_direction(results, frame):
     case = replace(results.cases[0], wind_speed=20.0, wind_heading=1.0, parked=fowtio.Parked())
-    result = fowtio.analyse(results.model, [case])[0]
+    result = fowtio.analyse(results.model, [case])[0].solution
     u, v = np.random.default_rng(0).normal([20, 0], 2, (len(frame), 2)).T
     wind = (u + 1j * v) * np.exp(1j)
     both = frame.assign(**{"Wind1VelX (m/s)": wind.real, "Wind1VelY (m/s)": wind.imag})

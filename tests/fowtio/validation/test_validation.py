@@ -50,7 +50,7 @@ def coarse_model():
 @pytest.fixture(scope="module")
 def side(oc4, coarse_model):
     return transfer.transfer_model(
-        fowtio.analyse(oc4.model, oc4.cases[:1])[0], list(CHANNELS), 500.0, STEP
+        fowtio.analyse(oc4.model, oc4.cases[:1])[0].solution, list(CHANNELS), 500.0, STEP
     )
 
 

@@ -159,7 +159,7 @@ def test_simulated_points_follow_finite_rotations(in_oblique_wind):
     The linear channels alone are wrong by up to 0.9 %.
     """
     count, step = 4000, 0.1
-    series = simulate_channels(in_oblique_wind, Realisation(count=count, step=step))
+    series = simulate_channels(in_oblique_wind.solution, Realisation(count=count, step=step))
 
     def columns(names):
         return np.column_stack([series[name] for name in names])
@@ -197,7 +197,7 @@ def test_simulate_and_the_fmu_agree_with_run(tmp_path):
         found = np.fft.rfft(series)[:, band]
         return np.linalg.norm(found - expected, axis=1) / np.linalg.norm(expected, axis=1)
 
-    simulated = simulate_channels(result, Realisation(count=4000, step=0.25))
+    simulated = simulate_channels(result.solution, Realisation(count=4000, step=0.25))
     errors = rao_errors(simulated["Wave1Elev"], [simulated[name] for name in names])
     assert errors.max() < 0.02  # the limit of the FMU's self-test for RAOs
 

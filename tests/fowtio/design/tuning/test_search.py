@@ -56,7 +56,7 @@ def test_the_estimates_for_other_gains_are_near_the_full_analysis(oc4_folder, tu
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     case = replace(model.source.load_cases[0], wind_speed=18.0, turbulence=turbulence)
     evaluator = Evaluator(model, generic_tuning(model, None), [case], [18.0])
-    given = fowtio.analyse(model, [case], model.settings)[0]
+    given = fowtio.analyse(model, [case], model.settings)[0].solution
     trial = evaluator.trial(TUNED, [])
     controller, moment = trial.model.controller, model.base_moment_channels[0]
 

@@ -47,7 +47,7 @@ def warnings(results):
 def nonlinear_std(result, elevation, channels):
     """Return simulated standard deviations in steps of 1 s; the last may begin a new period."""
     series = simulate_channels(
-        result, Realisation(count=len(elevation), step=1.0, elevation=elevation)
+        result.solution, Realisation(count=len(elevation), step=1.0, elevation=elevation)
     )
     return np.array([series[name][:-1].std() for name in channels])
 
