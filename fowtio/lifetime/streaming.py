@@ -23,7 +23,7 @@ from fowtio.lifetime.response_to_seas import Gains, gains
 from fowtio.lifetime.sections import contemporaneous_loads, of_any_blade
 from fowtio.packing import by_name
 from fowtio.results.checks import merged, note_alerts
-from fowtio.results.runner import Job, Outcome, Reduction, Work, solve_jobs
+from fowtio.results.runner import CaseJob, CaseOutcome, Reducer, Work, solve_jobs
 from fowtio_model.dynamics.force import ConstantMatrices
 from fowtio_model.dynamics.settings import Settings
 from fowtio_model.loads.contemporaneous import Contemporaneous
@@ -44,7 +44,7 @@ class Row:
 
 
 @dataclass(frozen=True, kw_only=True)
-class _ToRows(Reduction):
+class _ToRows(Reducer):
     """Reduces a solution to a `Row`; see `solve_rows` for the fields."""
 
     ropes: Sequence[int] | None
@@ -71,7 +71,7 @@ class _ToRows(Reduction):
             candidates = [contemporaneous_loads(solution)]
         return replace(row, contemporaneous=reduce(Contemporaneous.envelope_with, candidates))
 
-    def of_shutdowns(self, job: Job) -> Iterator[Outcome]:
+    def of_shutdowns(self, job: CaseJob) -> Iterator[CaseOutcome]:
         from fowtio.lifetime.shutdowns import shutdown_loads, with_excursion  # loads the FMU export
 
         for solution, contemporaneous, alerts in shutdown_loads(job.model, job.cases, job.settings):
@@ -80,7 +80,7 @@ class _ToRows(Reduction):
             # extreme positions give the envelope of the platform's excursion.
             moorings = row.moorings and with_excursion(row.moorings, contemporaneous)
             row = replace(row, moorings=moorings, contemporaneous=contemporaneous)
-            yield Outcome(row, after=alerts)
+            yield CaseOutcome(row, after=alerts)
 
     def _row(self, solution: CaseSolution) -> Row:
         is_moored = self.ropes is not None and solution.model.mooring is not None
@@ -114,8 +114,8 @@ def solve_rows(
         An error concerns the model as a whole.
     """
     cases, _ = within_turbine_data(model, cases)
-    reduction = _ToRows(ropes=ropes, with_gains=with_gains)
-    (solved,) = solve_jobs([Job(model, cases, settings)], reduction, work or Work())
+    reducer = _ToRows(ropes=ropes, with_gains=with_gains)
+    (solved,) = solve_jobs([CaseJob(model, cases, settings)], reducer, work or Work())
 
     rows = {}
     distinct: dict[Alert, Alert] = {}  # equal alerts of many rows share one object

@@ -21,7 +21,7 @@ from fowtio.results.collect import Keep, collect_results, solve_study
 from fowtio.results.key_figures import governing_figures
 from fowtio.results.labelled import NaturalModes
 from fowtio.results.omitted_physics import severe_seas, unmeasured_alerts
-from fowtio.results.runner import FAILED, Job, Work
+from fowtio.results.runner import FAILED, CaseJob, Work
 from fowtio.results.sensitivities import ranked_inputs
 from fowtio.results.study_results import StudyResults
 from fowtio.study.building.model import read_model
@@ -90,7 +90,7 @@ def analyse(
         raise ModelError("there are no load cases to analyse; pass a list of fowtio.LoadCase")
     for case in cases:
         require_type("a load case", case, LoadCase, "fowtio.LoadCase")
-    job = Job(model, cases, settings or model.settings)
+    job = CaseJob(model, cases, settings or model.settings)
     with _working(jobs, cluster) as (work, keep):
         (results,) = collect_results([job], replace(keep, implausible=True), work)
 

@@ -29,7 +29,7 @@ from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.farm import farm_document
 from fowtio.results.report.run import run_document
 from fowtio.results.report.sensitivities import with_sensitivities
-from fowtio.results.runner import Job, Work
+from fowtio.results.runner import CaseJob, Work
 from fowtio.results.sensitivities import Sensitivities, ranked_inputs
 from fowtio.results.study_results import StudyResults
 from fowtio.scratch import ArrayStore
@@ -167,7 +167,9 @@ def _sensitivities(results: StudyResults, work: Work) -> Sensitivities:
     model, settings = results.model, results.settings.linear
     linear = {item.case: item for item in results}
     if corrected := [item.case for item in results if item.correction]:
-        (again,) = collect_results([Job(model, corrected, settings)], Keep(implausible=True), work)
+        (again,) = collect_results(
+            [CaseJob(model, corrected, settings)], Keep(implausible=True), work
+        )
         linear |= {item.case: item for item in again}
     figures = governing_figures(linear.values())
     return ranked_inputs(model, results.cases, settings, figures, work=work)

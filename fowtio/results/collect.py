@@ -22,7 +22,7 @@ from fowtio.results.case_result import CaseResult
 from fowtio.results.case_values import CaseSpectra
 from fowtio.results.checks import input_alerts, table_alerts
 from fowtio.results.point_result import point_result, with_cases
-from fowtio.results.runner import Job, Reduction, Solved, Work, solve_jobs
+from fowtio.results.runner import CaseJob, Reducer, Solved, Work, solve_jobs
 from fowtio.results.saved import STORED_CLASSES
 from fowtio.results.study_results import StudyResults
 from fowtio.scratch import ArrayStore
@@ -33,7 +33,7 @@ _SPECTRA = by_name(CaseSpectra, QTF)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Keep(Reduction):
+class Keep(Reducer):
     """Keeps a `CaseResult` of each solution, which takes about a tenth of the memory.
 
     Attributes
@@ -75,7 +75,7 @@ class Keep(Reduction):
 
 
 def collect_results(
-    jobs: Sequence[Job],
+    jobs: Sequence[CaseJob],
     keep: Keep,
     work: Work,
     store: ArrayStore | None = None,
@@ -107,7 +107,7 @@ def collect_results(
     return [_results_of(item, keep) for item in solved]
 
 
-def _with_errors(job: Job) -> Job:
+def _with_errors(job: CaseJob) -> CaseJob:
     """Return a job with the errors that are known before any operating point is."""
     alerts = [*table_alerts(job.model, job.cases), *input_alerts(job.model, job.cases)]
     return job._replace(errors=tuple(alert for alert in alerts if alert.severity == ERROR))
@@ -149,8 +149,8 @@ def solve_study(
     """Return the results of a study's load cases that have no error, and of its variants."""
     assert model.source is not None
     cases, variants = model.source.load_cases, variant_models(model)
-    jobs = [Job(model, cases, model.settings)]
-    jobs += (Job(m, cases, m.settings, f"variant {name}") for name, m in variants.items())
+    jobs = [CaseJob(model, cases, model.settings)]
+    jobs += (CaseJob(m, cases, m.settings, f"variant {name}") for name, m in variants.items())
     highest = max(cases, key=lambda case: case.wave_height)
     solved = collect_results(jobs, replace(keep, drift_of=highest.name), work, store)
 

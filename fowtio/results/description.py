@@ -33,7 +33,7 @@ MEMBER_NOTE = (
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Description:
+class ModelDescription:
     """The texts and tables of a report that need the model.
 
     Attributes
@@ -68,14 +68,14 @@ def describe(
     cases: Sequence[LoadCase],
     points: Sequence[PointResult],
     loads: Sequence[CaseValues],
-) -> Description:
+) -> ModelDescription:
     """Return the description of a model that was analysed in `cases`, with the results `loads`."""
     source, members = source_of(model), member_checks(model, loads)
     rows = source.study.variants if source else ()
     terms = None
     if points:
         terms = model_tables.mass_and_stiffness(model, points[0].contributions, points[0].name)
-    return Description(
+    return ModelDescription(
         origin=origin(model),
         turbine=turbine_data(model),
         changes=changed_values(model),

@@ -13,7 +13,7 @@ from fowtio.parallel import run_here
 from fowtio.progress import log
 from fowtio.report.table import Table, table_of
 from fowtio.results.case_values import CaseValues
-from fowtio.results.runner import Job, Reduction, Work, solve_jobs
+from fowtio.results.runner import CaseJob, Reducer, Work, solve_jobs
 from fowtio.study.design_physics import omitted_mooring_physics, with_mooring_physics
 from fowtio_model.loads.resultants import COMPONENTS, OFFSET
 
@@ -73,7 +73,7 @@ def governing_storms[Result: CaseValues](model: Model, results: Sequence[Result]
 
 
 @dataclass(frozen=True, kw_only=True)
-class _ToMaxima(Reduction):
+class _ToMaxima(Reducer):
     def of_point(self, model: Model, point: OperatingPoint) -> None:
         return None
 
@@ -91,7 +91,7 @@ def measure_omitted_physics(
     if not physics:
         return [None] * len(results)
     label = f"with {' and '.join(physics)}"
-    jobs = [Job(fuller, [item.case], item.settings, label) for item in comparable]
+    jobs = [CaseJob(fuller, [item.case], item.settings, label) for item in comparable]
 
     measured = {}
     for item, solved in zip(

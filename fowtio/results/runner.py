@@ -1,6 +1,6 @@
 """The loop that solves lists of load cases: with checks, in parallel, and resumably.
 
-A load case that fails does not affect the others. A `Reduction` says what is kept of a solution.
+A load case that fails does not affect the others. A `Reducer` says what is kept of a solution.
 """
 
 from __future__ import annotations
@@ -40,10 +40,10 @@ FAILED = "failed_load_case"  # the code of the alert
 _PER_CASE, _PER_POINT, _PER_TURBULENT_POINT = 0.03, 0.03, 1.0
 
 
-class Job(NamedTuple):
+class CaseJob(NamedTuple):
     """Load cases of one model. The `label` begins the messages of their progress.
 
-    Those that one of the `errors` concerns are not solved, unless the reduction asks for them.
+    Those that one of the `errors` concerns are not solved, unless the reducer asks for them.
     """
 
     model: Model
@@ -79,13 +79,13 @@ class Work:
 
 
 @dataclass(frozen=True, eq=False)
-class Outcome:
+class CaseOutcome:
     """What became of one load case.
 
     Attributes
     ----------
     kept : object
-        What the reduction returned. It is None after a `failure`, or an error among the alerts.
+        What the reducer returned. It is None after a `failure`, or an error among the alerts.
     before, after : tuple of Alert
         What the checks found in the load case, and in its solution.
     failure : str
@@ -99,7 +99,7 @@ class Outcome:
     error: Exception | None = field(default=None, metadata=NOT_STORED)
 
     @classmethod
-    def failed(cls, error: Exception) -> Outcome:
+    def failed(cls, error: Exception) -> CaseOutcome:
         """Return the outcome of a load case that has no solution."""
         return cls(failure=str(error), error=error)
 
@@ -111,19 +111,19 @@ class SolvedPoint:
     Attributes
     ----------
     kept : object
-        What the reduction returned for the point; None if there is no such point.
+        What the reducer returned for the point; None if there is no such point.
     alerts, notes : tuple
         What the checks found at the point, and the assumptions that were made there.
     """
 
-    outcomes: tuple[Outcome, ...]
+    outcomes: tuple[CaseOutcome, ...]
     kept: Any = None
     alerts: tuple[Alert, ...] = ()
     notes: tuple[str | Alert, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
-class Reduction:
+class Reducer:
     """What is kept of solutions; this class keeps them whole. Its methods run on the workers.
 
     Attributes
@@ -152,7 +152,7 @@ class Reduction:
         """Return what is kept of one locked position of the parked rotor of a load case."""
         return None
 
-    def of_shutdowns(self, job: Job) -> Iterator[Outcome]:
+    def of_shutdowns(self, job: CaseJob) -> Iterator[CaseOutcome]:
         """Yield the outcomes of shutdowns in one wind and sea, which only design loads take."""
         check_cases(job.model, job.cases)
         yield from ()
@@ -162,11 +162,11 @@ class Reduction:
 class Solved:
     """What became of a job. Each of its `points` comes with the indices of its load cases."""
 
-    job: Job
+    job: CaseJob
     points: list[tuple[list[int], SolvedPoint]]
 
     @property
-    def outcomes(self) -> list[Outcome]:
+    def outcomes(self) -> list[CaseOutcome]:
         """In the order of the load cases."""
         by_index = {
             k: outcome
@@ -205,28 +205,28 @@ class Solved:
 
 
 def solve_jobs(
-    jobs: Sequence[Job],
-    reduction: Reduction,
+    jobs: Sequence[CaseJob],
+    reducer: Reducer,
     work: Work = Work(run_here),
     receive: Callable[[Any], Any] = lambda kept: kept,
 ) -> list[Solved]:
-    """Solve the load cases of each job, and return what the `reduction` keeps of them.
+    """Solve the load cases of each job, and return what the `reducer` keeps of them.
 
     `receive` replaces what is kept of a load case as soon as it arrives, in this process.
     """
-    tasks: list[_Task] = []
+    tasks: list[_CaseTask] = []
     files: list[Path | None] = []
     places = []  # of each task: the number of its job, and the indices of the cases of each group
     for number, job in enumerate(jobs):
         of_job = []
-        for k, indices in enumerate(_grouped(job.cases, reduction.max_cases)):
+        for k, indices in enumerate(_grouped(job.cases, reducer.max_cases)):
             groups = [[job.cases[index] for index in group] for group in indices]
             of_job.append((groups, k == 0))
             places.append((number, indices))
-        files += work.files(of_job, job.model, job.settings, job.errors, reduction)
-        tasks += (_Task(job._replace(cases=()), *task) for task in of_job)
+        files += work.files(of_job, job.model, job.settings, job.errors, reducer)
+        tasks += (_CaseTask(job._replace(cases=()), *task) for task in of_job)
 
-    classes = {**reduction.classes, **by_name(SolvedPoint, Outcome, Alert)}
+    classes = {**reducer.classes, **by_name(SolvedPoint, CaseOutcome, Alert)}
 
     def received(result: Any) -> list[SolvedPoint]:
         points = unpack(result, classes) if any(files) else result
@@ -234,11 +234,11 @@ def solve_jobs(
             replace(point, outcomes=tuple(map(with_received, point.outcomes))) for point in points
         ]
 
-    def with_received(outcome: Outcome) -> Outcome:
+    def with_received(outcome: CaseOutcome) -> CaseOutcome:
         return outcome if outcome.kept is None else replace(outcome, kept=receive(outcome.kept))
 
     results = work.run(
-        partial(_solve_task, reduction, any(files)),
+        partial(_solve_task, reducer, any(files)),
         tasks,
         files,
         "%d of %d load cases" if len(tasks) > 1 else "",
@@ -252,10 +252,10 @@ def solve_jobs(
     return solved
 
 
-class _Task(NamedTuple):
+class _CaseTask(NamedTuple):
     """Groups of load cases, each at one operating point. The first may have the lowest wind."""
 
-    job: Job
+    job: CaseJob
     groups: list[list[LoadCase]]
     has_lowest_wind: bool
 
@@ -293,39 +293,39 @@ def _grouped(cases: Sequence[LoadCase], max_cases: int) -> Iterator[list[list[in
     yield from ([group] for group in groups if cases[group[0]].shutdown)
 
 
-def _solve_task(reduction: Reduction, for_file: bool, task: _Task) -> Any:
+def _solve_task(reducer: Reducer, for_file: bool, task: _CaseTask) -> Any:
     """Return a `SolvedPoint` for each group of a task, packed if they go into a file."""
     points = []
     with prefixed(task.job.label):
         for k, group in enumerate(task.groups):
             job = task.job._replace(cases=group)
             if group[0].shutdown:
-                points.append(_solve_shutdowns(job, reduction))
+                points.append(_solve_shutdowns(job, reducer))
             else:
-                points.append(_solve_point(job, reduction, task.has_lowest_wind and k == 0))
+                points.append(_solve_point(job, reducer, task.has_lowest_wind and k == 0))
     return pack(points) if for_file else points
 
 
-def _solve_shutdowns(job: Job, reduction: Reduction) -> SolvedPoint:
+def _solve_shutdowns(job: CaseJob, reducer: Reducer) -> SolvedPoint:
     """Solve shutdowns in one wind and sea. After a failure, the rest fail too."""
     outcomes = []
     try:
-        for outcome in reduction.of_shutdowns(job):
+        for outcome in reducer.of_shutdowns(job):
             outcomes.append(outcome)
     except FAILURES as error:
-        outcomes += [Outcome.failed(error)] * (len(job.cases) - len(outcomes))
+        outcomes += [CaseOutcome.failed(error)] * (len(job.cases) - len(outcomes))
     return SolvedPoint(tuple(outcomes))
 
 
-def _solve_point(job: Job, reduction: Reduction, has_lowest_wind: bool) -> SolvedPoint:
+def _solve_point(job: CaseJob, reducer: Reducer, has_lowest_wind: bool) -> SolvedPoint:
     """Check and solve the load cases of one operating point."""
     model, cases, settings = job.model, job.cases, job.settings
-    outcomes: dict[LoadCase, Outcome] = {}
+    outcomes: dict[LoadCase, CaseOutcome] = {}
     for case in cases:
         try:
             check_cases(model, [case])
         except FowtioError as error:
-            outcomes[case] = Outcome.failed(error)
+            outcomes[case] = CaseOutcome.failed(error)
     valid = [case for case in cases if case not in outcomes]
     if not valid:
         return SolvedPoint(tuple(outcomes[case] for case in cases))
@@ -335,39 +335,39 @@ def _solve_point(job: Job, reduction: Reduction, has_lowest_wind: bool) -> Solve
         alerts = point_alerts(model, valid, at_point.points, settings, lowest_wind=has_lowest_wind)
         before = {case: tuple(case_alerts(model, case, settings)) for case in valid}
     except FAILURES as error:
-        return SolvedPoint(tuple(outcomes.get(case, Outcome.failed(error)) for case in cases))
-    for case in () if reduction.implausible else valid:
+        return SolvedPoint(tuple(outcomes.get(case, CaseOutcome.failed(error)) for case in cases))
+    for case in () if reducer.implausible else valid:
         if has_errors([*job.errors, *alerts, *before[case]], case.name):
-            outcomes[case] = Outcome()
+            outcomes[case] = CaseOutcome()
 
     # Solve the remaining load cases together. If that fails, solve them one by one.
     if len(remaining := [case for case in valid if case not in outcomes]) > 1:
         with suppress(*FAILURES):
-            outcomes.update(_outcomes(at_point.with_cases(remaining), reduction))
+            outcomes.update(_outcomes(at_point.with_cases(remaining), reducer))
     for case in (case for case in valid if case not in outcomes):
         try:
-            outcomes.update(_outcomes(at_point.with_cases([case]), reduction))
+            outcomes.update(_outcomes(at_point.with_cases([case]), reducer))
         except FAILURES as error:
-            outcomes[case] = Outcome.failed(error)
+            outcomes[case] = CaseOutcome.failed(error)
 
     (point,) = at_point.points
     return SolvedPoint(
         outcomes=tuple(replace(outcomes[case], before=before.get(case, ())) for case in cases),
-        kept=reduction.of_point(model, point),
+        kept=reducer.of_point(model, point),
         alerts=tuple(alerts),
         notes=point.notes,
     )
 
 
-def _outcomes(points: OperatingPoints, reduction: Reduction) -> Iterator[tuple[LoadCase, Outcome]]:
+def _outcomes(points: OperatingPoints, reducer: Reducer) -> Iterator[tuple[LoadCase, CaseOutcome]]:
     """Solve load cases, check their solutions, and yield each with what is kept of it."""
     locked = defaultdict(list)
 
     def observe(case: LoadCase, solution: CaseSolution) -> None:
-        locked[case].append(reduction.of_locked(case, solution))
+        locked[case].append(reducer.of_locked(case, solution))
 
     for solution in iter_results(points, observe):
         alerts = loads_alerts(points.model, [solution])
-        is_kept = reduction.implausible or not has_errors(alerts)
-        kept = reduction.of_case(solution, locked.pop(solution.case, [])) if is_kept else None
-        yield solution.case, Outcome(kept, after=alerts)
+        is_kept = reducer.implausible or not has_errors(alerts)
+        kept = reducer.of_case(solution, locked.pop(solution.case, [])) if is_kept else None
+        yield solution.case, CaseOutcome(kept, after=alerts)

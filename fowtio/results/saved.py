@@ -33,7 +33,7 @@ from fowtio.report.used_inputs import USED_INPUTS
 from fowtio.results.case_result import CaseResult
 from fowtio.results.case_values import CaseSpectra
 from fowtio.results.dataset import response_rows
-from fowtio.results.description import Description
+from fowtio.results.description import ModelDescription
 from fowtio.results.omitted_physics import OmittedPhysics
 from fowtio.results.point_result import LineShapes, ModeValues, PointResult, StaticMooring
 from fowtio.results.study_results import StudyResults
@@ -47,7 +47,7 @@ from fowtio_model.turbine.aero.aerodynamics import Parked
 
 QTF_FILE = "second_order.12d"
 STORED_CLASSES = by_name(
-    *(StudyResults, CaseResult, PointResult, Description, Alert, OmittedPhysics),
+    *(StudyResults, CaseResult, PointResult, ModelDescription, Alert, OmittedPhysics),
     *(LoadCase, Operation, SeaState, WavesOnCurrent, Current, Parked, Shutdown, Settings),
     *(Statistics, Correction, Nonlinearity, CableLoads, StaticMooring, LineShapes, ModeValues),
     *(Table, Column, Rows, Commission),

@@ -19,7 +19,7 @@ from fowtio.parallel import run_here
 from fowtio.progress import log
 from fowtio.results.case_values import CaseValues
 from fowtio.results.key_figures import KeyFigure, mode_figures, response_figures
-from fowtio.results.runner import Job, Outcome, Reduction, Work, solve_jobs
+from fowtio.results.runner import CaseJob, CaseOutcome, Reducer, Work, solve_jobs
 from fowtio_model.dynamics.settings import Settings
 
 STEPS = (1.0, 0.1, 0.01)  # % of an input
@@ -90,7 +90,7 @@ def ranked_inputs(
         for name in pending:
             slopes[name], steps[name] = np.full(len(figures), np.nan), step
             try:
-                jobs[name] = Job(model.scaled(name, 1 + step / 100), needed, settings, name)
+                jobs[name] = CaseJob(model.scaled(name, 1 + step / 100), needed, settings, name)
             except FowtioError as error:
                 _unknown(name, step, str(error))
         solved = solve_jobs(list(jobs.values()), _ToFigures(implausible=True), work)
@@ -110,7 +110,7 @@ def _unknown(name: str, step: float, failure: str) -> None:
 
 
 @dataclass(frozen=True, kw_only=True)
-class _ToFigures(Reduction):
+class _ToFigures(Reducer):
     classes = by_name(KeyFigure)
 
     def of_point(self, model: Model, point: OperatingPoint) -> None:
@@ -121,7 +121,7 @@ class _ToFigures(Reduction):
         return mode_figures(item) | response_figures(item)
 
 
-def _changes(outcomes: Sequence[Outcome], figures: Mapping[str, KeyFigure]) -> np.ndarray:
+def _changes(outcomes: Sequence[CaseOutcome], figures: Mapping[str, KeyFigure]) -> np.ndarray:
     """Return the changes (figures,) [%] in the load cases of a changed model; NaN without any."""
     new = {(label, f.case): f.value for o in outcomes for label, f in (o.kept or {}).items()}
     ratios = (new.get((label, old.case), np.nan) / old.value for label, old in figures.items())

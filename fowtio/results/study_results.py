@@ -26,7 +26,7 @@ from fowtio.results import tables
 from fowtio.results.case_result import CaseResult
 from fowtio.results.case_values import NO_MODEL
 from fowtio.results.dataset import study_dataset
-from fowtio.results.description import Description, describe
+from fowtio.results.description import ModelDescription, describe
 from fowtio.results.inputs import analysis_provenance
 from fowtio.results.kept import kept
 from fowtio.results.labelled import Labelled, Plots, plots_of
@@ -136,7 +136,7 @@ class StudyResults(Labelled, Analysis):
         return point_results(self.analysed)
 
     @kept
-    def description(self) -> Description:
+    def description(self) -> ModelDescription:
         """What a report says about the model."""
         return describe(self.model, self.cases, self.point_results, self.case_results)
 

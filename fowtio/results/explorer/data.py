@@ -21,7 +21,7 @@ from fowtio.results.inputs import origin, provenance_of
 from fowtio.results.model_tables import conditions_label
 from fowtio.results.omitted_physics import severe_seas, unmeasured_alerts
 from fowtio.results.point_result import PointResult
-from fowtio.results.runner import Job, Work
+from fowtio.results.runner import CaseJob, Work
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.study_results import StudyResults
 from fowtio.scratch import ArrayStore
@@ -131,9 +131,11 @@ def _solved(
     variations = [case for _, *others in groups for case in others]
     solve = partial(collect_results, keep=Keep(omitted=_UNUSED), work=work, store=ArrayStore())
     if own:
-        known += solve([Job(model, own, settings)], required=False)
+        known += solve([CaseJob(model, own, settings)], required=False)
     require_plausible(alert for results in known for alert in results.alerts if not alert.states)
-    varied = solve([Job(model, variations, settings.linear)], required=False) if variations else []
+    varied = (
+        solve([CaseJob(model, variations, settings.linear)], required=False) if variations else []
+    )
     return [results.with_omitted_physics(work) for results in known], varied
 
 

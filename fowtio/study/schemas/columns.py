@@ -80,13 +80,15 @@ class NamedColumns:
 
         Rows with a problem are noted and left out.
         """
+        known_problems = len(contents.problems)
         columns = self._columns(table, contents)
+        has_sound_columns = len(contents.problems) == known_problems
         layout = self.table.layout
         line_of_units = layout.start if any(layout.units) else layout.heading + 1
         rows = []
         for k, line in enumerate(self.lines if columns else ()):
             texts = {c.key: self.cells[c.name][k] for c in columns if c.name in self.cells}
-            row, is_sound, problems_before = {}, True, len(contents.problems)
+            row, is_sound, problems_before = {}, has_sound_columns, len(contents.problems)
             for column in columns:
                 text = texts.get(column.key)
                 stated = self.units.get(column.name, "").strip("-*")
@@ -109,7 +111,7 @@ class NamedColumns:
         contents.values[table.key] = tuple(rows)
 
     def _columns(self, table: TableSchema, contents: Contents) -> list[Value]:
-        """Return the columns of the schema and the user's; none if one is unknown or missing."""
+        """Return the columns of the schema and the user's; none if one is missing."""
         known = {column.name: column for column in table.columns}
         absent = [column for name, column in known.items() if name not in self.cells]
         further = [name for name in self.cells if name not in known]
@@ -124,7 +126,7 @@ class NamedColumns:
             contents.problem(table.key, text, self.table.layout.heading + 1)
         kind = table.user_column_kind
         own = [Value(name, name, kind, default=None) for name in further if kind]
-        return [] if problems else [*table.columns, *own]
+        return [] if missing else [*table.columns, *own]
 
 
 def named_columns(table: CellTable, column_of: ColumnOf, schema: TableSchema) -> NamedColumns:

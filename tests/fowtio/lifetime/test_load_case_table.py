@@ -402,11 +402,10 @@ def test_all_problems_of_a_table_come_at_once(tmp_path):
     assert "WindSpeed is -4" in text
 
 
-def test_a_factor_is_not_per_cent_and_comments_have_no_separator(tmp_path):
+def test_a_factor_may_be_in_per_cent_and_comments_have_no_separator(tmp_path):
     path = tmp_path / "cases.csv"
     path.write_text("# a, b\nWindSpeed;Hs;Tp;Safety [%]\n12;2,5;9;135\n")
-    with pytest.raises(CaseError, match=r"Safety is in \[%\]"):
-        read_load_cases(path)
+    assert read_load_cases(path)[0].safety == pytest.approx(1.35)
     path.write_text("# a, b\nWindSpeed;Hs;Tp;Turbulence [%]\n12;2,5;9;15\n")
     assert read_load_cases(path)[0].sea.significant_height == 2.5
 

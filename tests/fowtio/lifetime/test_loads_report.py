@@ -123,7 +123,7 @@ def test_tendons_carry_the_buoyancy_of_the_tide(oc4_folder):
     low, high = results.case_results
     waterplane = model.hydro.hydrostatic_stiffness[2, 2]
     tendons = (model.mooring.axial_stiffness / model.mooring.length).sum()
-    added = (high.mooring.fairlead_tension - low.mooring.fairlead_tension).sum()
+    added = (high.solution.mooring.fairlead_tension - low.solution.mooring.fairlead_tension).sum()
     assert added == pytest.approx(2.0 / (1 / waterplane + 1 / tendons), rel=1e-3)
 
 

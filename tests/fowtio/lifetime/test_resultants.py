@@ -91,7 +91,7 @@ def test_the_peaks_of_the_rotors_records_are_those_of_the_worst_direction(result
         projections = [combined(own, pair, row, f"at {k}") for k, row in enumerate(rows)]
         outputs = join_outputs([own, *projections])
         found = statistics(
-            outputs, item.response, 3600.0, rotor=item.rotor_simulation, rainflow=False
+            outputs, item.response, 3600.0, rotor=item.solution.rotor_simulation, rainflow=False
         )
         expected = found.select([f"at {k}" for k in range(len(rows))]).maximum.max()
         assert found[name].expected_maximum == pytest.approx(expected, rel=5e-3)
@@ -122,7 +122,7 @@ def test_a_diagonal_offset_raises_the_alert(loads, results):
     item, model = results[1], loads.model
     depth = 4.4 * max(item.largest["PtfmSurge"], item.largest["PtfmSway"])
     shallow = model.with_value("hydro.depth", depth)
-    item = replace(item, model=shallow, known_nonlinearities=None)
+    item = replace(item.solution, model=shallow, known_nonlinearities=None)
     assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}
 
 
@@ -134,7 +134,7 @@ def test_harmonics_reach_resultants_and_lifetime_loads(results, loads):
     for name, part in (("TwrBsMxt", np.sqrt(3) / 2), ("TwrBsMyt", 0.5)):
         amplitude[outputs.names.index(name)] = 1j * size * part
     periodic = Harmonics(fundamental=speed, orders=np.array([3]), amplitude=amplitude)
-    none = np.zeros_like(item.spectra)
+    none = np.zeros_like(item.solution.spectra)
     rotating = RotatingLoads(spectra=none, periodic=periodic, lines=none)
     found = statistics(outputs, item.response, 3600.0, rotating=rotating)
     k = found.index(BASE_MOMENT)

@@ -66,6 +66,6 @@ def test_a_parked_blade_in_a_storm_without_wind_has_its_inertia_and_weight(oc4_f
     calm = replace(case.cases[0], name="calm", wind_speed=0.0, turbulence=None, sea=storm)
     model = fowtio.build(case)
     found = fowtio.analyse(replace(model, dofs=model.dofs[:7]), [calm])[0]  # a rigid rotor
-    k = found.channels.index("RootMyb1")
+    k = found.solution.channels.index("RootMyb1")
     assert found.statistics.mean[k] == pytest.approx(149e3, rel=0.01)
     assert found.statistics.std[k] == pytest.approx(190e3, rel=0.03)  # one hour of waves
