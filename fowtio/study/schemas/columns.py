@@ -104,6 +104,8 @@ class NamedColumns:
                     place = line if number_and_unit(text or "")[1] else line_of_units
                     contents.problem(table.key, f"{column.name} is {error}; convert it", place)
                     is_sound = False
+                    if re.fullmatch(r"-[\d.]+", text or ""):  # a wrong sign is wrong in any unit
+                        contents.read(column, table.key, line, text)
                 else:
                     row[column.key] = contents.read(column, table.key, line, text)
             if is_sound and len(contents.problems) == problems_before:
