@@ -97,7 +97,7 @@ def _write_results(
         files += write(document, folder).files
     # The designs are replaced together, so that none of an earlier search remains.
     target = path_inside(folder, "designs")
-    stages = {name: s for name, s in result.stages.items() if s.passes or not result.unfinished}
+    stages = {name: s for name, s in result.stages.items() if not result.unfinished or s.passes}
     is_needed = stages or target.exists()
     replacing = results_folder(target, "designs") if is_needed else nullcontext(target)
     with _noting_file_in_use(in_use), replacing as temporary:

@@ -72,7 +72,7 @@ def test_a_farm_of_one_is_the_single_turbine_with_the_wave_phase_of_its_position
             np.testing.assert_allclose(getattr(own, name), getattr(expected, name), rtol=1e-4)
     distance = place[0] * np.cos(SEA.heading) + place[1] * np.sin(SEA.heading)
     phase = np.exp(-1j * wavenumber(found.omega, model.depth, model.gravity) * distance)
-    expected = alone.channels.transfer[alone.channels.index("T[2]"), 0] * phase
+    expected = alone.spectral.to_wave[0, :, alone.statistics.index("T[2]")] * phase
     np.testing.assert_allclose(found.tension_transfer[1, 0], expected, rtol=1e-3)
 
 

@@ -418,7 +418,7 @@ def test_the_sliders_of_the_sea_combine(browser, sliders, oc4):
     sea = fowtio.SeaState(significant_height=4.0, peak_period=12.0, gamma=1.0, heading=np.pi / 2)
     case = replace(oc4.named_case("operating"), sea=sea)
     (result,) = fowtio.analyse(oc4.model, [case], oc4.settings)
-    k = result.channels.index("PtfmHeave")
+    k = result.statistics.index("PtfmHeave")
 
     def heave():
         return numbers(browser.texts("#rows td:nth-child(4)")[k])[0]

@@ -142,7 +142,7 @@ def test_blade_data_in_open_loop_keep_the_linearised_operating_point():
 def test_blades_of_another_rotor_are_noticed():
     model = fowtio.build(spar(controller=None)).scaled("aerodynamics.blade.chord", 1.5)
     assert model.shear == pytest.approx(0.11)  # PLexp of the linearised deck
-    results = fowtio.analyse(model, [steady_case(18.0)]).case_results
+    results = fowtio.analyse(model, [steady_case(18.0)])
     assert "linearisation" in {alert.code for alert in results.alerts}
 
 
