@@ -89,11 +89,11 @@ openfast: openfast-programs $(VENV)/.installed
 	    --target "$$($(BIN)/python -c 'import sysconfig; print(sysconfig.get_path("platlib"))')"
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
 
-# fowtio run against stored OpenFAST statistics; see docs/validation/accuracy.md.
+# fowtio run against stored OpenFAST statistics; see docs/validation/accuracy.md. WITHOUT names studies to leave out.
 SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m validation.tools.scorecard score $(ACCEPTED)
 scorecard: $(VENV)/.installed
 	$(if $(PUBLIC),$(SCORE) "$(PUBLIC)" --baseline validation/scorecard/public_decks.csv -o $(OUT)/public_decks)
-	$(SCORE) --baseline validation/scorecard/baseline.csv -o $(OUT)/scorecard
+	$(SCORE) --baseline validation/scorecard/baseline.csv $(WITHOUT:%=--without %) -o $(OUT)/scorecard
 
 references: openfast
 	$(BIN)/python -m validation.tools.scorecard references --seeds $(SEEDS) -o $(OUT)/references
@@ -155,7 +155,7 @@ SOURCES := Makefile pyproject.toml requirements.lock tests/conftest.py \
     $(call files_in,fowtio model templates validation benchmarks tests/support docs/basin)
 NO_TESTS_SELECTED = 5  # an exit status of pytest
 
-release: $(if $(FOLDER),,current-tables) $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,build/release/wheel)
+release: $(if $(FOLDER),,current-tables) $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,build/release/scorecard build/release/wheel)
 	$(if $(TEST_FOLDERS),,$(error FOLDER must name a folder of tests, such as tests/invariance))
 	@echo "All steps have passed. To repeat them, delete build/release."
 
@@ -167,7 +167,7 @@ build/release/%/passed: $(SOURCES) $$(call files_in,$$* -maxdepth 1) | $(VENV)/.
 	$(BIN)/python .ci/check_skips.py $(@D)/slow.xml
 	@touch $@
 
-build/release/wheel: $(SOURCES)
+build/release/scorecard build/release/wheel: $(SOURCES)
 	$(MAKE) $(@F)
 	@mkdir -p $(@D) && touch $@
 

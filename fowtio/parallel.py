@@ -5,13 +5,15 @@ from __future__ import annotations
 import os
 import time
 import warnings
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import AbstractContextManager, contextmanager
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing, contextmanager, suppress
 from contextvars import copy_context
 from functools import partial
 from multiprocessing import parent_process
 from pathlib import Path
+from queue import SimpleQueue
 from threading import current_thread, main_thread
 from typing import Any, NamedTuple
 
@@ -26,7 +28,12 @@ from fowtio.progress import ProgressBar, log, prefixed
 
 _MOST_THREADS = 4  # more would wait for Python between the calls of compiled code
 _WORKER_START = 2.0  # s, in which a new process imports fowtio and loads its compiled code
+_HANDING_OVER = 0.2  # s, in which a task reaches a running process and its result returns
 _WORKER_MEMORY = 1.5e9  # bytes that are allowed for each process
+_LONGEST_IDLE = 300  # s, after which a helper ends, so that none outlives a killed command
+_SINGLE_THREADED = dict.fromkeys(
+    ("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS", "VECLIB_MAXIMUM_THREADS"), "1"
+)
 
 
 def in_threads[Item, Result](
@@ -74,6 +81,8 @@ def workers(
     """
     if jobs == 0:
         raise ModelError("the number of jobs is 0; expected 1 or more")
+    # joblib replaces a worker that was idle or has grown, and loses no task by that.
+    warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
     if cluster is not None:
         with _dask_client(cluster), joblib.parallel_config("dask"):
             yield run_tasks
@@ -81,17 +90,11 @@ def workers(
         with threadpool_limits(1), joblib.parallel_config("threading", n_jobs=jobs):
             yield run_tasks
     elif jobs is None:
-        with _safe_path():
-            yield partial(run_tasks, spread=_where_faster)
+        with _safe_path(), closing(_Helpers()) as helpers:
+            yield partial(run_tasks, spread=helpers.spread)
     else:
-        with _safe_path(), _processes(jobs):
+        with _safe_path(), joblib.parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
             yield run_tasks
-
-
-def _processes(count: int) -> AbstractContextManager:
-    # joblib replaces a worker that was idle or has grown, and loses no task by that.
-    warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
-    return joblib.parallel_config("loky", n_jobs=count, inner_max_num_threads=1)
 
 
 @contextmanager
@@ -128,24 +131,71 @@ def _on_workers(tasks: list[_Pending]) -> Iterator[tuple[int, Any]]:
     return joblib.Parallel(return_as="generator_unordered")(map(joblib.delayed(_finished), tasks))
 
 
-def _where_faster(tasks: list[_Pending]) -> Iterator[tuple[int, Any]]:
-    """Work in this process, until workers would save more time than it takes to start them."""
-    cores = int(min(os.process_cpu_count() or 1, memory_limit() / _WORKER_MEMORY))
-    spent = expected = 0.0
-    for k, task in enumerate(tasks):
-        efforts = [later.effort for later in tasks[k:]]
-        count = min(cores, len(efforts))
-        saving = sum(efforts) - max(sum(efforts) / max(count, 1), *efforts)
-        if saving * (spent / expected if expected else 1.0) > _WORKER_START:
-            with _processes(min(count, joblib.cpu_count())):  # this knows the limit of a container
-                finished = _on_workers(tasks[k:])
-            yield from finished
-            return
-        start = time.perf_counter()
-        result = _finished(task)
-        if k:  # the first task also loads the compiled code
-            spent, expected = spent + time.perf_counter() - start, expected + task.effort
-        yield result
+class _Helpers:
+    """Further processes that share the tasks of this one, and stay for its later tasks.
+
+    This process keeps one core, because it has already loaded fowtio and its compiled code.
+    """
+
+    def __init__(self) -> None:
+        self._count = 0
+        self._pool: Any = None
+
+    def spread(self, tasks: list[_Pending]) -> Iterator[tuple[int, Any]]:
+        """Work alone, until helpers would save more time than it takes to start them."""
+        cores = int(min(os.process_cpu_count() or 1, memory_limit() / _WORKER_MEMORY))
+        spent = expected = 0.0
+        for k, task in enumerate(tasks):
+            efforts = [later.effort for later in tasks[k:]]
+            count = min(cores, len(efforts))
+            saving = sum(efforts) - max(sum(efforts) / max(count, 1), *efforts)
+            saving *= spent / expected if expected else 1.0
+            # joblib knows the limit of a container, but takes time to import.
+            is_worthwhile = saving > (_HANDING_OVER if self._count else _WORKER_START)
+            if is_worthwhile and (helpers := min(count, joblib.cpu_count()) - 1):
+                yield from self._shared(tasks[k:], helpers)
+                return
+            start = time.perf_counter()
+            result = _finished(task)
+            if k:  # the first task also loads the compiled code
+                spent, expected = spent + time.perf_counter() - start, expected + task.effort
+            yield result
+
+    def _shared(self, tasks: list[_Pending], helpers: int) -> Iterator[tuple[int, Any]]:
+        """Take tasks from the front of a list, while the helpers take them from its end."""
+        if helpers > self._count:
+            self.close()
+            self._count = helpers
+            self._pool = joblib.externals.loky.ProcessPoolExecutor(
+                helpers, timeout=_LONGEST_IDLE, env=_SINGLE_THREADED
+            )
+        waiting, pool = deque(tasks), self._pool
+        finished: SimpleQueue[Future] = SimpleQueue()
+
+        def hand_over() -> None:
+            with suppress(IndexError):
+                pool.submit(_finished, waiting.pop()).add_done_callback(take_back)
+
+        def take_back(future: Future) -> None:
+            finished.put(future)
+            if future.exception() is None:
+                hand_over()
+
+        try:
+            for _ in range(helpers):
+                hand_over()
+            for _ in tasks:
+                own = None
+                with suppress(IndexError):
+                    own = waiting.popleft() if finished.empty() else None
+                yield finished.get().result() if own is None else _finished(own)
+        finally:
+            waiting.clear()
+
+    def close(self) -> None:
+        """End the helpers, even if they still work."""
+        if self._pool is not None:
+            self._pool.shutdown(kill_workers=True)
 
 
 def run_tasks(

@@ -3,7 +3,7 @@
 Theory: docs/theory/methods.md#load-cases-beyond-the-linear-range
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import compress
 
 import numpy as np
@@ -46,18 +46,17 @@ def nonlinearities(
 
 def largest_angles(result: CaseSolution) -> dict[str, float]:
     """Return the expected maxima of "heel" and "yaw" [deg]."""
-    heel = _largest_magnitude(result, HEEL)
+    heel = _largest_magnitude(result.largest, HEEL)
     return {"heel": np.degrees(heel), "yaw": np.degrees(result.largest.get("PtfmYaw", 0.0))}
 
 
-def largest_offset(result: CaseSolution) -> float:
-    """Return the expected maximum of the horizontal offset [m]."""
-    return _largest_magnitude(result, OFFSET)
+def largest_offset(largest: Mapping[str, float]) -> float:
+    """Return the expected maximum of the horizontal offset [m], from those of the channels."""
+    return _largest_magnitude(largest, OFFSET)
 
 
-def _largest_magnitude(result: CaseSolution, vector: str) -> float:
+def _largest_magnitude(largest: Mapping[str, float], vector: str) -> float:
     """Return the maximum of a resultant; the variants of a sweep have only its components."""
-    largest = result.largest
     return max(largest.get(name, 0.0) for name in (vector, *COMPONENTS[vector]))
 
 
@@ -84,7 +83,7 @@ def _large_rotations(result: CaseSolution) -> Iterator[Nonlinearity]:
 
 
 def _large_offsets(result: CaseSolution) -> Iterator[Nonlinearity]:
-    depth, offset = result.model.depth, largest_offset(result)
+    depth, offset = result.model.depth, largest_offset(result.largest)
     if offset > LARGE_OFFSET * depth and _varies(result, COMPONENTS[OFFSET], LARGE_OFFSET * depth):
         cause = f"the floater reaches an offset of {offset:.0f} m in {depth:g} m of water"
         yield Nonlinearity(LARGE_OFFSETS, cause, _of_moorings(result), offset)

@@ -124,13 +124,18 @@ def as_operating_points(model: Model | OperatingPoints | Analysis) -> OperatingP
         return model
     if isinstance(model, Analysis):
         return model.analysed.with_cases(model.analysed.cases)
+    return assemble_model(model, study_cases(model), model.settings)
+
+
+def study_cases(model: Model) -> tuple[LoadCase, ...]:
+    """Return the load cases of a model's study; raise ModelError if it has no study."""
     require_type("model", model, Model, "the result of fowtio.build or fowtio.analyse")
     if model.source is None:
         raise ModelError(
             "the model has no study and therefore no load cases; pass"
             " fowtio.analyse(model, cases, settings) in its place"
         )
-    return assemble_model(model, model.source.load_cases, model.source.study.settings)
+    return model.source.load_cases
 
 
 def steady_case(wind_speed: float) -> LoadCase:

@@ -17,6 +17,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.report.table import SUPERSCRIPT
+from fowtio_model.reuse import cached_property
 
 BLUE, ORANGE, GREEN = "#0072B2", "#D55E00", "#009E73"
 PURPLE, AMBER, SKY = "#CC79A7", "#E69F00", "#56B4E9"
@@ -226,7 +227,7 @@ class Panel:
         """Approximate number of ticks on the x axis."""
         return max(6, int(self.plot_width / 80))
 
-    @property
+    @cached_property
     def left(self) -> float:
         """Margin for the ticks and labels of the y axes [px]."""
         texts = [text for plot in self.plots for _, text in plot.y.ticks(plot.tick_count)]

@@ -140,7 +140,7 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
             finite = np.isfinite(points).all(axis=1)
             data = "".join(f"M{x} {y}{shape}" for x, y in _integers(points[finite]).tolist())
         else:  # a line, broken at its gaps and without the points that do not change its shape
-            data = "".join(_polyline(piece[_needed(piece)]) for piece in _pieces(points))
+            data = "".join(_polyline(_thinned(piece)) for piece in _pieces(points))
         key = f' data-key="{labels.index(curve.label)}"' if curve.label in labels else ""
         role = ' class="leader"' if curve.is_leader else _data(name=curve.name, case=curve.case)
         paths.append(f'<path{key} d="{data}" {_style(curve, _UNITS)}{role}/>')
@@ -233,6 +233,8 @@ def _legend_symbol(curve: Curve, x: float, y: float) -> str:
 
 def _pieces(points: np.ndarray) -> list[np.ndarray]:
     """Split points (n, ...) at those that are not finite."""
+    if len(points) and np.isfinite(points).all():
+        return [points]
     finite = np.isfinite(points).all(axis=tuple(range(1, points.ndim)))
     pieces = np.split(points, np.flatnonzero(np.diff(finite)) + 1)
     return [piece for piece in pieces if len(piece) and np.isfinite(piece).all()]
@@ -255,21 +257,24 @@ def _area(upper: np.ndarray, lower: np.ndarray) -> str:
     return "".join(_polyline(np.concatenate([p[:, 0], p[::-1, 1], p[:1, 0]])) for p in pieces)
 
 
-def _needed(points: np.ndarray) -> np.ndarray:
-    """Return the indices of the points (points, 2) that a curve needs to keep its shape.
+def _thinned(points: np.ndarray) -> np.ndarray:
+    """Return the points (points, 2) that a curve needs to keep its shape.
 
     A point is dropped if it lies within `_TOLERANCE` of the chord between its neighbours. Each pass
     tests only every second point, so that these neighbours remain.
     """
-    indices = np.arange(len(points))
+    x, y = points.T
     for start in (1, 2, 1, 2, 1, 2):  # three times the odd points, then the even ones
-        tested = np.arange(start, len(indices) - 1, 2)
-        x_before, y_before = points[indices[tested - 1]].T
-        x, y = points[indices[tested]].T
-        x_after, y_after = points[indices[tested + 1]].T
+        before, tested, after = (
+            slice(start - 1, -2, 2),
+            slice(start, -1, 2),
+            slice(start + 1, None, 2),
+        )
+        step, chord = x[tested] - x[before], x[after] - x[before]
+        is_between = step * (x[after] - x[tested]) > 0
+        y_chord = y[before] + step / np.where(is_between, chord, 1.0) * (y[after] - y[before])
 
-        is_between = (x - x_before) * (x_after - x) > 0
-        fraction = (x - x_before) / np.where(is_between, x_after - x_before, 1.0)
-        y_chord = y_before + fraction * (y_after - y_before)
-        indices = np.delete(indices, tested[is_between & (np.abs(y_chord - y) < _TOLERANCE)])
-    return indices
+        is_needed = np.ones(len(x), bool)
+        is_needed[tested] = ~(is_between & (np.abs(y_chord - y[tested]) < _TOLERANCE))
+        x, y = x[is_needed], y[is_needed]
+    return np.stack([x, y], axis=1)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from fowtio.alerts import WARNING, WARNING_EFFECT, Alert, load_cases
+from fowtio.analysis.linear_range import largest_offset
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import CaseSolution
@@ -15,7 +16,7 @@ from fowtio.report.table import Table, table_of
 from fowtio.results.case_values import CaseValues
 from fowtio.results.runner import CaseJob, Reducer, Work, solve_jobs
 from fowtio.study.design_physics import omitted_mooring_physics, with_mooring_physics
-from fowtio_model.loads.resultants import COMPONENTS, OFFSET
+from fowtio_model.loads.resultants import OFFSET
 
 OMITTED_PHYSICS = "omitted_physics"
 _HIGH_SEA = 5.0  # m of significant height at full scale; a lower sea rarely sizes the moorings
@@ -67,7 +68,11 @@ def governing_storms[Result: CaseValues](model: Model, results: Sequence[Result]
     """Return the severe seas that can have the largest tension or offset with all physics."""
     storms = severe_seas(model, results)
     # Wind and current can govern the quasi-static tension, although the waves govern the true one.
-    measures = (largest_tension, largest_offset, lambda item: item.case.wave_height)
+    measures = (
+        largest_tension,
+        lambda item: largest_offset(item.largest),
+        lambda item: item.case.wave_height,
+    )
     governing = {max(storms, key=measure).name for measure in measures if storms}
     return [item for item in storms if item.name in governing]
 
@@ -79,7 +84,7 @@ class _ToMaxima(Reducer):
 
     def of_case(self, solution: CaseSolution, locked: Sequence) -> tuple[float, float]:
         item = CaseValues.of(solution)
-        return largest_tension(item), largest_offset(item)
+        return largest_tension(item), largest_offset(item.largest)
 
 
 def measure_omitted_physics(
@@ -110,7 +115,7 @@ def measure_omitted_physics(
             physics=physics,
             tension=largest_tension(item),
             tension_with_physics=tension,
-            offset=largest_offset(item),
+            offset=largest_offset(item.largest),
             offset_with_physics=offset,
         )
     return [measured.get(item) for item in results]
@@ -203,9 +208,3 @@ def largest_tension(item: CaseValues) -> float:
     """Return the expected maximum [N] of all lines; 0 without any."""
     largest = item.largest
     return max((largest[name] for name in item.upper_tensions), default=0.0)
-
-
-def largest_offset(item: CaseValues) -> float:
-    """Return the expected maximum [m] of the horizontal offset."""
-    largest = item.largest
-    return max(largest.get(name, 0.0) for name in (OFFSET, *COMPONENTS[OFFSET]))

@@ -1,5 +1,7 @@
 """Threads share the cores, but a worker starts none."""
 
+import os
+import time
 from threading import get_ident
 
 import pytest
@@ -27,3 +29,20 @@ def test_a_worker_process_starts_no_threads():
 
     with workers(2) as on_workers:
         assert on_workers(task, range(2)) == [True, True]
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(os.process_cpu_count() < 2, reason="needs two cores")
+def test_this_process_shares_its_tasks_with_helpers_that_stay():
+    def task(number):
+        time.sleep(0.01)
+        return 1 / number, os.getpid()
+
+    with workers(None) as run:
+        values, places = zip(*run(task, range(1, 41), efforts=[9.0] * 40), strict=True)
+        assert values == tuple(1 / number for number in range(1, 41))
+        assert places[0] == os.getpid() != places[-1]
+        assert run(task, [1, 2], efforts=[1.0, 1.0])[-1][1] in set(places) - {os.getpid()}
+        for numbers in ([0, 1], [1, 0]):
+            with pytest.raises(ZeroDivisionError):
+                run(task, numbers, efforts=[9.0, 9.0])

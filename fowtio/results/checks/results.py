@@ -229,7 +229,7 @@ def _impossible_motions(model: Model, item: CaseSolution) -> Iterator[Finding]:
         if angle > CAPSIZING_ANGLE:
             text = f"{invalid} the floater reaches a {label} of {angle:.0f}°."
             yield Finding(label, text, size=angle)
-    if (offset := largest_offset(item)) > model.depth:
+    if (offset := largest_offset(item.largest)) > model.depth:
         text = f"{invalid} the expected maximum offset of {offset:.0f} m exceeds the water depth."
         yield Finding("distance", text, size=offset)
     size = max(draft(model), cube_side(model.hydro))

@@ -12,10 +12,10 @@ from pathlib import Path
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.load_case_points import OperatingPoints
+from fowtio.analysis.load_case_points import OperatingPoints, study_cases
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
-from fowtio.errors import ModelError, require_type
+from fowtio.errors import ModelError
 from fowtio.lazy import jinja2
 from fowtio.parallel import run_here, workers
 from fowtio.progress import entry_point, log
@@ -102,13 +102,7 @@ def _design(model: Model | StudyResults) -> OperatingPoints | StudyResults:
     """Return results as they are, and a model with the load cases and settings of its study."""
     if isinstance(model, StudyResults):
         return model
-    require_type("model", model, Model, "the result of fowtio.build or fowtio.analyse")
-    if model.source is None:
-        raise ModelError(
-            "the model has no study and therefore no load cases; pass"
-            " fowtio.analyse(model, cases, settings) in its place"
-        )
-    cases = model.source.load_cases
+    cases = study_cases(model)
     return OperatingPoints(model=model, settings=model.settings, cases=cases, points=())
 
 

@@ -19,6 +19,7 @@ from fowtio.alerts import (
     plausibility,
     with_count,
 )
+from fowtio.analysis.linear_range import largest_offset
 from fowtio.analysis.load_case import water_labels
 from fowtio.atomic import require_writable
 from fowtio.errors import ModelError, require_type
@@ -33,12 +34,7 @@ from fowtio.results import tables
 from fowtio.results.case_values import CaseValues
 from fowtio.results.corrections import with_corrections
 from fowtio.results.model_tables import conditions_label
-from fowtio.results.omitted_physics import (
-    OMITTED_PHYSICS,
-    largest_offset,
-    largest_tension,
-    omitted_physics_table,
-)
+from fowtio.results.omitted_physics import OMITTED_PHYSICS, largest_tension, omitted_physics_table
 from fowtio.results.report.check_and_modes import mode_data
 from fowtio.results.report.variants import with_variants
 from fowtio.results.report.workbook import workbook_sheets
@@ -318,7 +314,7 @@ def _omitted_physics_cards(results: StudyResults) -> Iterator[Card]:
         )
 
     far = max(storms, key=lambda storm: storm.offset_with_physics)
-    if far.offset_with_physics > max(map(largest_offset, results)):
+    if far.offset_with_physics > max(largest_offset(item.largest) for item in results):
         yield card("offset", far.case, far.offset_with_physics, far.offset, "m", 1)
     taut = max(storms, key=lambda storm: storm.tension_with_physics)
     if taut.tension_with_physics > max(map(largest_tension, results)):

@@ -139,7 +139,10 @@ def test_workers_start_only_if_they_save_time(monkeypatch, efforts, seconds, on_
     clock, handed = [0.0], []
     monkeypatch.setattr(parallel.os, "process_cpu_count", lambda: 2)
     monkeypatch.setattr(parallel.time, "perf_counter", lambda: clock[0])
-    monkeypatch.setattr(parallel, "_on_workers", lambda t: handed.extend(t) or parallel._here(t))
+    monkeypatch.setattr(parallel.joblib, "cpu_count", lambda: 2, raising=False)
+    monkeypatch.setattr(
+        parallel._Helpers, "_shared", lambda _, t, count: handed.extend(t) or parallel._here(t)
+    )
 
     def square(number):
         clock[0] += seconds

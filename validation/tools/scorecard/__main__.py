@@ -68,17 +68,23 @@ def score(
     out: OUT = None,
     baseline: Annotated[Path | None, typer.Option(help="scores that must not change (CSV)")] = None,
     accept: Annotated[bool, typer.Option("--accept", help="replace the baseline")] = False,
+    without: Annotated[list[str] | None, typer.Option(help="a study that is left out")] = None,
 ) -> None:
     """Compare fowtio run with the references and write the report."""
+    studies, left_out = find_studies(folder), set(without or ())
+    if left_out and (accept or not left_out < set(studies)):
+        raise typer.BadParameter(f"--without takes some of {', '.join(studies)}, and no --accept")
     bundled = baseline is not None and baseline.resolve() == BASELINE.resolve()
     if accept and (baseline is None or (bundled and folder.resolve() != FOLDER.resolve())):
         raise typer.BadParameter("--accept needs the --baseline that belongs to this folder")
     expected = None if accept or baseline is None else read_scores(baseline)
+    if expected is not None:
+        expected = expected[[case.partition("/")[0] not in left_out for case, _ in expected.index]]
     out, cases = output_folder(out, folder.resolve().name), []
     with progress_line(quiet=False):
-        for name, study in find_studies(folder).items():
+        for name in sorted(set(studies) - left_out):
             log.info(f"analysing {name}")
-            cases += score_study(name, study)
+            cases += score_study(name, studies[name])
         print_document(write_document(scorecard_document(cases), out, images=accept), details=True)
     scores = all_scores(cases)
     if accept and baseline is not None:
