@@ -57,9 +57,8 @@ def corrected(result: CaseSolution) -> CaseSolution:
     if not effects:
         return replace(result, known_nonlinearities=found)
     is_capsizing = max(largest_angles(result).values()) > CAPSIZING_ANGLE
-    if (
-        is_capsizing or largest_offset(result.largest) > result.model.depth
-    ):  # an error of the checks
+    is_adrift = largest_offset(result.largest) > result.model.depth
+    if is_capsizing or is_adrift:  # an error of the checks
         return replace(result, known_nonlinearities=remaining("no model of fowtio holds there"))
 
     # The linear statistics tell a full solution from one that shares the turbine of another.
