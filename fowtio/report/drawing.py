@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import partial
 from html import escape
 from typing import TYPE_CHECKING
 
@@ -22,13 +23,19 @@ class Drawing:
         File name without suffix.
     group : str
         Group by which a report places the figure.
+    figure : Chart, Figure or partial
+        A function that returns a figure leaves the drawing to the process that calls it.
     """
 
     name: str
     group: str
     title: str
     caption: str
-    figure: Chart | Figure
+    figure: Chart | Figure | partial[Figure]
+
+    def drawn(self) -> Chart | Figure:
+        """Return the figure."""
+        return self.figure() if isinstance(self.figure, partial) else self.figure
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import os
 import subprocess
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from fowtio.atomic import path_inside, write_file
 from fowtio.errors import OutputError
+from fowtio.parallel import run_here
 from fowtio.progress import log
 from fowtio.report.document import Document
 from fowtio.report.file_list import files_below, files_of_others, results_folder
@@ -41,6 +43,7 @@ def write_document(
     images: bool = False,
     pdf: bool = False,
     with_inputs: bool = False,
+    run: Callable[..., list] = run_here,
 ) -> Document:
     """Write a document and return it with its `files`. Nothing is written without a folder.
 
@@ -49,6 +52,7 @@ def write_document(
     there is no report, they are also written as PNG and SVG files. With `pdf`, the report is also
     printed; if that fails, all other files are written and the reason is the document's `error`.
     The folder gets the values of the study, or `with_inputs` all input files as they were read.
+    The figures are drawn with the parallel map `run`.
     """
     if folder is None:
         return document
@@ -58,7 +62,9 @@ def write_document(
         pictures = {}
         if figures or images:
             as_files = images or document.cover is None
-            pictures = draw_all(document.drawings, temporary / "figures" if as_files else None)
+            pictures = draw_all(
+                document.drawings(), temporary / "figures" if as_files else None, run
+            )
 
         # The figures may have read further files.
         provenance = replace(document.provenance.completed(), with_inputs=with_inputs)

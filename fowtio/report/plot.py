@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial, wraps
 from html import escape
-from itertools import groupby
+from itertools import batched, groupby
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +19,7 @@ import numpy as np
 
 from fowtio.atomic import atomic_file, safe_name, unused_name, write_file
 from fowtio.lazy import mpl
+from fowtio.parallel import run_here
 from fowtio.progress import log
 from fowtio.report.chart import (
     BOTTOM,
@@ -41,6 +42,8 @@ from fowtio.report.svg import chart_html, chart_svg
 type GivenAxes = mpl.axes.Axes | Sequence[mpl.axes.Axes] | np.ndarray | None
 HULL = "#E6C24A"
 DPI = 150
+_AT_ONCE = 64  # drawings in memory
+_PER_CHART, _PER_FIGURE = 0.02, 0.5  # s, roughly; Matplotlib must also be imported
 _PIXELS_PER_INCH = 96  # of a page
 _POINTS = 72 / _PIXELS_PER_INCH  # per pixel
 _MARKERS = {"circle": "o", "square": "s", "diamond": "D", "triangle": "^"}
@@ -103,11 +106,11 @@ _CHART_RC: dict[Any, Any] = RC | {
 }
 
 
-def styled[Subject](draw: Callable[[Subject], Drawing]) -> Callable[[Subject], Drawing]:
+def styled[Subject, Drawn](draw: Callable[[Subject], Drawn]) -> Callable[[Subject], Drawn]:
     """Decorate a function that draws with Matplotlib, so that it has the style of the reports."""
 
     @wraps(draw)
-    def in_style(subject: Subject) -> Drawing:
+    def in_style(subject: Subject) -> Drawn:
         with mpl.rc_context(RC):
             return draw(subject)
 
@@ -199,27 +202,40 @@ def view_axes(turn: float, elevation: float) -> np.ndarray:
     return np.stack([right, np.cross(to_viewer, right), to_viewer], axis=1)
 
 
-def draw_all(drawings: Callable[[], Iterable[Drawing]], folder: Path | None) -> dict[str, Picture]:
-    """Return all figures for a page by name, and write them into a folder if one is given."""
+def draw_all(
+    drawings: Iterable[Drawing], folder: Path | None, run: Callable[..., list] = run_here
+) -> dict[str, Picture]:
+    """Return all figures for a page by name, and write them into a folder if one is given.
+
+    `run` is the parallel map that `fowtio.parallel.workers` yields.
+    """
     pictures: dict[str, Picture] = {}
-    for drawing in drawings():
+    for batch in batched(_uniquely_named(drawings), _AT_ONCE, strict=False):
+        efforts = [_PER_CHART if isinstance(d.figure, Chart) else _PER_FIGURE for d in batch]
+        pictures |= {drawn.name: drawn for drawn in run(picture, batch, efforts=efforts)}
+        if folder is not None:
+            for drawing in batch:
+                save(drawing, folder)
+    return pictures
+
+
+def _uniquely_named(drawings: Iterable[Drawing]) -> Iterator[Drawing]:
+    names: set[str] = set()
+    for drawing in drawings:
         if isinstance(drawing.figure, Chart) and not drawing.figure.panels:
             continue  # such as the RAOs of a hull without wave forces
-        log.info(f"drawing {drawing.title}")
-        name = unused_name(drawing.name, pictures)
-        uniquely_named = replace(drawing, name=name)
-        pictures[name] = picture(uniquely_named)
-        if folder is not None:
-            save(uniquely_named, folder)
-    return pictures
+        name = unused_name(drawing.name, names)
+        names.add(name)
+        yield replace(drawing, name=name)
 
 
 def picture(drawing: Drawing) -> Picture:
     """Return a drawing for a page. Its colours are CSS variables, which the dark theme changes."""
-    if isinstance(drawing.figure, Chart):
-        page = chart_html(drawing.figure)
+    log.info(f"drawing {drawing.title}")
+    if isinstance(figure := drawing.drawn(), Chart):
+        page = chart_html(figure)
     else:
-        svg = _svg(drawing.figure, safe_name(drawing.name))
+        svg = _svg(figure, safe_name(drawing.name))
         page = f'<div class="paper" role="img" aria-label="{escape(drawing.title)}">{svg}</div>'
     texts = {key: getattr(drawing, key) for key in ("name", "group", "title", "caption")}
     return Picture(**texts, html=_COLOUR.sub(lambda colour: f"var(--c-{colour[1].lower()})", page))
@@ -227,7 +243,8 @@ def picture(drawing: Drawing) -> Picture:
 
 def save(drawing: Drawing, folder: Path) -> None:
     """Write a drawing as PNG and SVG files."""
-    name, figure = safe_name(drawing.name), drawing.figure
+    log.info(f"writing {drawing.title}")
+    name, figure = safe_name(drawing.name), drawing.drawn()
     save_figure(figure, folder / f"{name}.png")
     svg = chart_svg(figure) if isinstance(figure, Chart) else _svg(figure, name)
     write_file(folder / f"{name}.svg", svg)

@@ -129,7 +129,7 @@ def _run(study: Study, folder: Path, options: RunOptions, run: Callable[..., lis
             raise ModelError(f"{study.path}: --sensitivities needs a single floater, not a farm")
         farm = run_farm(build_farm(study))
         document = farm_document(farm, "report")
-        return _written(document, folder, options) if farm.case_results else document
+        return _written(document, folder, options, run) if farm.case_results else document
 
     model = build(study.with_needed_linearisations())
     _check_study_size(model, len({c.variant for c in study.variants}), options.figures)
@@ -147,10 +147,12 @@ def _run(study: Study, folder: Path, options: RunOptions, run: Callable[..., lis
         if options.figures and not has_errors(results.alerts):
             explorer = {EXPLORER: partial(write_explorer, [results], brief=True)}
             document = replace(document, attachments={**document.attachments, **explorer})
-        return _written(document, folder, options)
+        return _written(document, folder, options, run)
 
 
-def _written(document: Document, folder: Path, options: RunOptions) -> Document:
+def _written(
+    document: Document, folder: Path, options: RunOptions, run: Callable[..., list]
+) -> Document:
     cover = document.cover if options.figures else None
     return write_document(
         replace(document, cover=cover, data={**document.data, "folder": folder}),
@@ -159,6 +161,7 @@ def _written(document: Document, folder: Path, options: RunOptions) -> Document:
         images=options.images,
         pdf=options.pdf,
         with_inputs=options.with_inputs,
+        run=run,
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 import numpy as np
 
@@ -18,9 +19,19 @@ LIGHT = np.array([-0.55, 0.6, 0.58])  # in the axes of the view: right, up, towa
 _UNDER_WATER, _WATER, _ABOVE_WATER = 1, 2, 3  # order of painting
 
 
-@styled
 def draw_scene(scene: Scene) -> Drawing:
     """Draw the floating turbine, its hull in close-up, and a side view with the mooring lines."""
+    caption = (
+        f"To scale and at rest, in water {scene.depth:g} m deep. {scene.shape.source}"
+        f" Drawn schematically: {scene.schematic}."
+    )
+    title = "Hull, turbine and mooring lines"
+    figure = partial(_three_views, scene)
+    return Drawing(name="system", group="system", title=title, caption=caption, figure=figure)
+
+
+@styled
+def _three_views(scene: Scene) -> mpl.figure.Figure:
     figure = mpl.figure.Figure(figsize=(11.0, 5.6))
     draw_turbine(figure.add_axes((0.01, 0.01, 0.41, 0.93)), scene)
     _draw_hull(figure.add_axes((0.46, 0.47, 0.53, 0.47)), scene)
@@ -31,12 +42,7 @@ def draw_scene(scene: Scene) -> Drawing:
         (0.46, 0.43, "Side view with the mooring lines"),
     ):
         figure.text(x, y, title, fontsize=9.5)
-    caption = (
-        f"To scale and at rest, in water {scene.depth:g} m deep. {scene.shape.source}"
-        f" Drawn schematically: {scene.schematic}."
-    )
-    title = "Hull, turbine and mooring lines"
-    return Drawing(name="system", group="system", title=title, caption=caption, figure=figure)
+    return figure
 
 
 def draw_turbine(axes: mpl.axes.Axes, scene: Scene) -> None:

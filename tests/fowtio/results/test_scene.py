@@ -139,10 +139,10 @@ def test_an_unknown_hull_is_a_labelled_outline_and_no_labels_overlap(oc4, tmp_pa
     assert np.hypot(*points.T[:2]) == pytest.approx(40.87, abs=0.01)
     assert (points[:, 2].min(), points[:, 2].max()) == pytest.approx((-14.0, 10.0))
     with mpl.rc_context(RC):
-        drawing = draw_scene(scene)
-        drawing.figure.draw_without_rendering()
-    side = drawing.figure.axes[2]
-    texts = [*drawing.figure.texts, *(text for axes in drawing.figure.axes for text in axes.texts)]
+        figure = draw_scene(scene).drawn()
+        figure.draw_without_rendering()
+    side = figure.axes[2]
+    texts = [*figure.texts, *(text for axes in figure.axes for text in axes.texts)]
     for axis in (side.xaxis, side.yaxis):
         low, high = axis.get_view_interval()
         ticks = zip(axis.get_ticklocs(), axis.get_ticklabels(), strict=True)
