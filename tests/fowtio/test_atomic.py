@@ -205,7 +205,7 @@ def test_writers_into_one_folder_do_not_mix(tmp_path):
     assert len(set(contents(tmp_path).values())) == 1
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["SIGTERM", "SIGHUP"])
 def test_termination_leaves_nothing(cli, trial, monkeypatch, name):
     """The signal arrives while the workbook is written."""

@@ -31,6 +31,7 @@ def folder(tmp_path, monkeypatch):
     return tmp_path / "cache" / "values"
 
 
+@pytest.mark.slow
 def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
     case = model.source.load_cases[-1]
@@ -68,6 +69,7 @@ def test_a_copy_of_a_study_shares_its_simulations_but_names_its_own_files(tmp_pa
     assert stored[0] == stored[1]
 
 
+@pytest.mark.slow
 def test_an_operating_point_is_released_without_the_garbage_collector(oc4_folder):
     """The commands search for reference cycles rarely, and a turbine holds tens of megabytes."""
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")

@@ -102,7 +102,7 @@ def test_the_advice_on_a_lack_of_memory_fits_the_command(cli, command, remedy):
     assert remedy in found.err
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("words", ["run", "simulate --release heave=2 --duration 1e7"])
 def test_a_run_or_an_event_that_cannot_fit_is_refused(cli, oc4_folder, tmp_path, words):
     with patch.object(capacity, "memory_limit", return_value=1e6):
@@ -120,7 +120,7 @@ def test_a_simulation_in_temporary_files_equals_one_in_memory(oc4_loads):
     np.testing.assert_allclose(found.data, expected.data, rtol=1e-6, atol=1e-6)  # single precision
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["oc4.fowt", "oc4_operating.fowt", "oc4_moordyn.fowt"])
 def test_released_load_cases_give_the_file_of_whole_ones(cli, oc4_folder, tmp_path, name):
     assert cli("run", oc4_folder / name, "--no-figures", "-o", tmp_path).code == 0

@@ -84,7 +84,7 @@ def test_the_sequence_holds_every_order_of_two():
     assert {(a, b) for a in names for b in names} == set(pairwise(sequence))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_every_public_function_can_be_called_after_any_other(calls):
     """Each call looks the function up anew, as a user's next line does after the imports of the
     last one.

@@ -32,7 +32,7 @@ def test_changes_are_reported(spar, taut):
     assert "differs from its files in mooring.length" in taut.to_xarray().attrs["notes"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_command_is_given_only_if_it_repeats_the_analysis(spar):
     def has_command(*arguments):
         return "fowtio run" in fowtio.analyse(*arguments).to_xarray().attrs["history"]

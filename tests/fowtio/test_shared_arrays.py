@@ -68,7 +68,7 @@ def memory(array: np.ndarray) -> int:
         pytest.param("semi_10mw/semi_10mw.fowt", -1, marks=pytest.mark.extended),
     ],
 )
-@pytest.mark.extended
+@pytest.mark.slow
 def test_two_analyses_share_no_writable_array(study, case):
     model = fowtio.build(case_folder() / study)
 

@@ -129,6 +129,7 @@ def test_alerts_of_forces(page, force, text):
     assert not {"user_force", "unstable"} & {alert.code for alert in documented}
 
 
+@pytest.mark.slow
 def test_a_copy_of_the_floater_responds_like_the_floater(page):
     """Motions differ by the iteration's residual, tensions by the averaging (2 %)."""
     found = page.pair["swell"].statistics

@@ -77,7 +77,7 @@ def assert_same_floater(model, deck):
     assert model.additional is None
 
 
-@pytest.mark.ci_cases("wind_without_masses", "other_hull", "no_ballast")
+@pytest.mark.ci_cases("wind_without_masses")
 @pytest.mark.parametrize("name", FURTHER_FILES)
 def test_a_further_file_changes_no_value_of_the_floater(name, folder, deck, tmp_path):
     copy(folder, INPUT / "hydro", "oc4.*")

@@ -160,7 +160,7 @@ def test_a_force_that_is_no_load_at_one_point_is_reported(model):
     assert "user_force" in {alert.code for alert in results.alerts}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_mass_at_a_fairlead_is_a_mass_of_the_platform(deck):
     plain = fowtio.build(deck / "moordyn.fst")
     text = (deck / "MoorDyn.dat").read_text()
@@ -242,7 +242,7 @@ def test_a_controller_moves_the_pitch_of_a_fixed_speed_to_a_limit(oc4_folder, rp
     assert np.degrees(rotor.fine_pitch) == pytest.approx(pitch, abs=0.1)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_controller_does_not_free_a_fixed_speed(deck):
     """validation/differential compares its loads with OpenFAST."""
     for name, value in {"GenDOF": "False", "RotSpeed": "7"}.items():

@@ -18,7 +18,7 @@ OTHER_SEAS = [
     "features",
     ["waves", "current", "parked", "operating", "spreading", "qtf", "qtf_file", "dynamic_mooring"],
 )
-@pytest.mark.ci_cases("waves")
+@pytest.mark.slow
 def test_among_other_seas(floater, assert_same, features):
     deck, case = floater(), load_case(features)
     assert_same(deck.run(case, *(case | sea for sea in OTHER_SEAS)), deck.run(case))
@@ -26,7 +26,7 @@ def test_among_other_seas(floater, assert_same, features):
 
 @pytest.mark.parametrize("name", ["oc4_deepcwind", "mit_tlp"])
 @pytest.mark.parametrize("features", ["waves", "parked+current"])
-@pytest.mark.ci_cases("waves-oc4_deepcwind")
+@pytest.mark.slow
 def test_among_other_winds_and_currents(floater, assert_same, name, features):
     deck, case = floater(name), load_case(features)
     others = (

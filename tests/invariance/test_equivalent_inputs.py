@@ -44,7 +44,7 @@ def test_a_chain_has_the_same_drag_by_either_diameter():
     assert lines.added_mass * diameter**2 == pytest.approx((1.8 * nominal) ** 2, rel=0.005)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_line_may_be_listed_from_either_end(deck):
     def found():
         results = fowtio.analyse(fowtio.build(deck / "moordyn.fst"), [STORM])

@@ -145,6 +145,7 @@ def test_subdyns_states_give_the_tower_its_frequency(tmp_path):
     assert frequencies("0 HullModes\n")["tower_fa1"] > 1.1 * fore_aft
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
 @pytest.mark.parametrize(
     ("locked", "start"), [("P", {"PtfmPitch": 3}), ("", {"PtfmPitch": 5, "TTDspFA": 0.4})]

@@ -40,7 +40,7 @@ def test_every_bundled_floater_is_listed():
 
 
 @pytest.mark.parametrize(("name", "features"), list(matrix()))
-@pytest.mark.ci_cases("oc4_deepcwind-current+spreading", "oc4_deepcwind-parked+dynamic_mooring")
+@pytest.mark.slow
 def test_pair_converges(floater, name, features):
     """`Floater.run` raises for a failed iteration, an error alert or a non-finite result."""
     case = load_case(features)
@@ -59,7 +59,7 @@ def test_barge_above_rated_wind_speed(floater):
 
 
 @pytest.mark.parametrize("feature", [name for name in FEATURES if name != "waves"])
-@pytest.mark.ci_cases("qtf_file")
+@pytest.mark.slow
 def test_feature_has_an_effect(floater, feature):
     """A feature that was ignored would pass every other test. 2 % is ten times their tolerance."""
     deck = floater()
@@ -69,7 +69,7 @@ def test_feature_has_an_effect(floater, feature):
 
 @pytest.mark.parametrize("drag", ["relative", "third_order"])
 @pytest.mark.parametrize("features", ["waves", "qtf"])
-@pytest.mark.ci_cases("waves-relative")
+@pytest.mark.slow
 def test_vanishing_current(floater, assert_same, features, drag):
     deck, case = floater(), load_case(features, DragModel=drag)
     assert_same(deck.run(case | {"Current": 1e-6}), deck.run(case))

@@ -91,7 +91,7 @@ def scaled_statistics(statistics, scale):
 
 @pytest.mark.parametrize("scale", [0.02, 2.0])
 @pytest.mark.parametrize("name", CASES)
-@pytest.mark.ci_cases("given_range-2.0", "current-0.02")
+@pytest.mark.slow
 def test_froude_scaling(floater, assert_same, name, scale):
     deck, case = wave_only(floater()), CASES[name]
     deck.set("HydroDyn.dat", DiffQTF=12 if name == "qtf_file" else 0)
@@ -100,6 +100,7 @@ def test_froude_scaling(floater, assert_same, name, scale):
     assert_same(deck.run(scaled_case(case, scale)), expected)
 
 
+@pytest.mark.slow
 def test_a_basin_model_has_the_warnings_of_the_prototype(floater):
     def warnings(case):
         deck.run(case)
@@ -113,6 +114,7 @@ def test_a_basin_model_has_the_warnings_of_the_prototype(floater):
     assert [alert.code for alert in found] == expected, [alert.message for alert in found]
 
 
+@pytest.mark.slow
 def test_validation_at_model_scale(floater, oc4_folder):
     """OpenFAST's record scaled to 1:50 gives the same errors, within the 1 % of the grids."""
 

@@ -47,7 +47,7 @@ def test_order_of_map_lines(floater, assert_same, lines):
 
 @LINE_MODELS
 @LAYOUTS
-@pytest.mark.ci_cases("plain-quasi_static")
+@pytest.mark.slow
 def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected = renumber_lines(deck.run(case), reverse_lines(deck, "MoorDyn.dat"))
@@ -58,7 +58,7 @@ def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
 @pytest.mark.parametrize(
     ("layout", "line"), [("plain", 2), ("clump_weight", 2), ("clump_weight", 4)]
 )
-@pytest.mark.ci_cases("plain-2-dynamic")
+@pytest.mark.slow
 def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected, ends = deck.run(case), ["AttachA", "AttachB"]
@@ -68,6 +68,7 @@ def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     assert_same(deck.run(case), expected.rename({a: b, b: a}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("features", ["waves", "current+qtf"])
 def test_order_of_members_and_their_ends(floater, assert_same, features):
     """Each member of OC4 has the same section and coefficients at both ends."""

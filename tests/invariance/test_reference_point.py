@@ -72,7 +72,7 @@ def move_hydrodynamic_reference(deck, point, body_model):
     ids=["below", "off_axis", "local_phase"],
 )
 @pytest.mark.parametrize("drift", ["none", "full"])
-@pytest.mark.ci_cases("none-off_axis")
+@pytest.mark.slow
 def test_hydrodyn_reference_point(floater, assert_same, drift, point, body_model):
     deck, case = floater(), load_case("parked+current", WaveDrift=drift)
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
@@ -82,6 +82,7 @@ def test_hydrodyn_reference_point(floater, assert_same, drift, point, body_model
     assert_same(deck.run(case), expected)
 
 
+@pytest.mark.slow
 def test_elastodyn_reference_point(floater, assert_same):
     """OpenFAST gives the translations at PtfmRefzt. All other channels stay the same."""
     deck, case, height = floater("oc3_spar"), load_case("parked"), -70.0

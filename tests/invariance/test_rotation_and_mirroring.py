@@ -49,7 +49,7 @@ def vector_invariants(statistics, degrees=0):
 
 
 @pytest.mark.parametrize("features", [*WITHOUT_WIND, "parked", "operating"])
-@pytest.mark.ci_cases("current", "qtf_file", "parked")
+@pytest.mark.slow
 def test_third_of_a_turn(floater, assert_same, features):
     """OC4 has three-fold symmetry."""
     deck, case = floater(), BREEZE | load_case(features)
@@ -76,7 +76,7 @@ def test_quarter_turn(floater, assert_same, name, features):
 
 
 @pytest.mark.parametrize("degrees", [-150, 45, 180])
-@pytest.mark.ci_cases("-150")
+@pytest.mark.slow
 def test_spar_rotated_with_its_moorings(floater, assert_same, degrees):
     """The hull is axisymmetric, so any angle is a symmetry."""
     deck, case = floater("oc3_spar"), load_case("parked+current+dynamic_mooring")
@@ -87,6 +87,7 @@ def test_spar_rotated_with_its_moorings(floater, assert_same, degrees):
     assert_same(vector_invariants(deck.run(rotated_weather(case, degrees))), expected)
 
 
+@pytest.mark.slow
 def test_tower_deflection_is_in_platform_axes(floater, assert_same):
     """OpenFAST's TTDspFA and TTDspSS do not yaw with the nacelle."""
     deck, case, channels = floater("mit_tlp"), load_case("parked"), ["TTDspFA", "TTDspSS"]

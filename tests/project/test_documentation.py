@@ -133,6 +133,7 @@ def _runnable_parts():
             yield pytest.param(_text(name), id=f"{name}-all", marks=pytest.mark.slow)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", list(_runnable_parts()))
 def test_guide_runs(page, run_guide):
     run_guide(page)
@@ -204,7 +205,7 @@ def test_only_guides_have_python_examples():
     assert {name for name in PAGES if "```python" in _text(name)} <= {"README", *GUIDES}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_coupled_examples_of_the_fmu(run_guide):
     """The hull in Python has the period of the floating FMU, despite its constant added mass."""
     variables = run_guide(_text("fmu").partition(SLOW)[0])
@@ -347,6 +348,7 @@ def _at_model_scale(path: Path, scale: float) -> pd.DataFrame:
     )
 
 
+@pytest.mark.ci_cases("design_loads")
 @pytest.mark.parametrize("commands", list(_guides()))
 def test_commands_run(commands, examples, own_files, cli):
     shutil.copytree(own_files, ".", dirs_exist_ok=True)
@@ -382,7 +384,7 @@ def test_the_demo_passes_and_leads_to_its_results(tmp_path, capsys):
         assert page.index(result) < page.index(later)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_fmu_of_the_demo_passes_all_trials(tmp_path, cli):
     export, _ = demo.steps(demo.EXAMPLE, tmp_path)["fmu"].commands
     result = cli(*export, "--check")

@@ -103,9 +103,8 @@ def marked(case):
     return pytest.param(case, marks=pytest.mark.reference("decks") if is_third_party else ())
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is not installed")
-@pytest.mark.ci_cases("oc4-MoorDyn-DiffQTF-without_primary")
 @pytest.mark.parametrize("case", [marked(case) for case in CASES.split()])
 def test_a_folder_gives_the_model_of_its_deck_and_its_fmu(case, tmp_path, cli):
     *floater, kind = case.split("-")

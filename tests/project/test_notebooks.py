@@ -17,8 +17,7 @@ def kinds_of_output(notebook):
 @pytest.mark.parametrize(
     "path", [pytest.param(path, id=path.stem) for path in sorted(FOLDER.glob("*.ipynb"))]
 )
-@pytest.mark.extended
-@pytest.mark.ci_cases("6_site_and_fatigue")
+@pytest.mark.slow
 def test_notebook_runs(path):
     stored = kinds_of_output(json.loads(path.read_text(encoding="utf-8")))
     assert any(stored)

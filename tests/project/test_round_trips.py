@@ -9,8 +9,7 @@ from tests.support.round_trips import FLOATERS, RIGHT, SEEDS, SILENTLY_WRONG, re
 pytestmark = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is not installed")
 
 
-@pytest.mark.extended
-@pytest.mark.ci_cases("2", "7", "36", "54")
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_no_folder_is_silently_wrong(seed, tmp_path):
     recipe = recipe_of(seed)

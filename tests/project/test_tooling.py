@@ -58,7 +58,7 @@ def test_only_unexpected_skips_fail_continuous_integration(tmp_path, python):
 
 
 @pytest.mark.parametrize(("body", "status"), [("pass", 0), ("pytest.skip()", 1)])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_skip_is_excused_only_by_an_absent_folder(tmp_path, python, body, status):
     (tmp_path / "formats").mkdir()
     shutil.copy(ROOT / "tests/conftest.py", tmp_path)

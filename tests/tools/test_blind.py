@@ -94,6 +94,7 @@ def test_refinement_halves_steps_cells_and_segments(case_named, tmp_path):
     assert float(words[words.index("dtM") - 1]) == 0.00625 / 8
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [

@@ -72,10 +72,12 @@ def assert_as_published(variants, folder):
     assert found.verdict.to_dict() == expected, "if intended: make differential ACCEPT=1"
 
 
+@pytest.mark.slow
 def test_a_sample_of_changes(tmp_path):
     assert_as_published([VARIANTS[name] for name in SAMPLE], tmp_path)
 
 
+@pytest.mark.ci_cases("long_record-4", "strip-4", "damper-4")
 @pytest.mark.parametrize("stride", [4, pytest.param(1, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("base", [v.name for v in VARIANTS.values() if v.module == BASE])
 def test_no_change_is_silently_wrong(base, stride, tmp_path):

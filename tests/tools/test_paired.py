@@ -39,7 +39,7 @@ def over_kaimal(field, low, high):
 
 
 @pytest.mark.parametrize("band", [(0.0, 0.05), (0.05, 0.2), (0.2, 4.9)])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_spectra_and_coherence_are_those_of_the_standard(field, band):
     frequency, amplitudes = over_kaimal(field, *band)
     scatter = 2 / np.sqrt(len(frequency))  # two standard errors at a single node
@@ -56,7 +56,7 @@ def test_spectra_and_coherence_are_those_of_the_standard(field, band):
         assert coherence == pytest.approx(expected.mean(), abs=scatter)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_mean_wind_follows_the_power_law(field):
     expected = np.outer(12 * (Z / 90) ** 0.2, [1, 0, 0])
     assert field.velocity[:, :, 0].mean(axis=0) == pytest.approx(expected, abs=1e-9)
@@ -130,7 +130,7 @@ def test_a_stored_record_keeps_its_values(tmp_path):
     assert np.abs(stored.data - record.data).max() < 2.6e-4  # half of σ / 2000
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_stored_records_are_periodic():
     files = (ROOT / paired.RECORDS).glob("*.nc")
     largest = {file.stem: records.mismatch(records.read_record(file)).max() for file in files}

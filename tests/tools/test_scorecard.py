@@ -125,6 +125,7 @@ def test_a_record_without_a_channel_is_refused():
         references.reduce_record(replace(series, names=("x", *series.names[1:])), state, 200)
 
 
+@pytest.mark.ci_cases("../../oc3_spar/input/hydro/oc3.3-7-8")
 @pytest.mark.parametrize(
     ("file", "old", "new"),
     [
@@ -206,6 +207,7 @@ def alert_codes(floater, name):
     return {alert.code for alert in alerts}, references.read_reference(study, case)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("floater", ["semi_5mw", "semi_15mw"])
 def test_the_alert_of_an_idling_rotor_at_rest_agrees_with_openfast(floater):
     """The rotor rests if it turns by less than the spacing of its blades in a batch of 300 s."""
@@ -214,6 +216,7 @@ def test_the_alert_of_an_idling_rotor_at_rest_agrees_with_openfast(floater):
     assert ("idling_at_rest" in codes) == bool(revolutions.min() < 1 / 3)
 
 
+@pytest.mark.slow
 def test_the_alert_of_an_idling_rotor_at_rest_names_the_thrust():
     """Where the rotor stops matters: two azimuths differ by more than the averaged thrust."""
     study = load(FOLDER / "semi_5mw" / "study.fowt")
@@ -232,11 +235,13 @@ def test_the_alert_of_an_idling_rotor_at_rest_names_the_thrust():
     assert mean_thrust(locked_at(30)) - mean_thrust(locked_at(90)) > mean_thrust(idling) > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "expected"), [("low", True), ("high", False)])
 def test_the_turbulent_wake_state_is_reported_at_low_wind_speed(name, expected):
     assert ("turbulent_wake" in alert_codes("semi_22mw", name)[0]) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("floater", "expected"), [("semi_22mw", True), ("semi_15mw", False)])
 def test_a_fine_pitch_that_is_rounded_down_is_reported(floater, expected):
     """0.02182 rad is 0.0218199994 in single precision, whereas 0 is exact."""
@@ -257,6 +262,7 @@ def test_a_peak_is_the_larger_extreme_of_a_design_channel():
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "channel", "words", "statistic", "wrong", "right"),
     [

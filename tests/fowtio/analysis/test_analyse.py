@@ -110,7 +110,7 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
     assert fowtio.Settings(**run["settings"]) == fowtio.Settings(**loads["settings"]) == expected
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp_path):
     fowtio.write_results(results, tmp_path, figures=False)
     power = results.to_pandas().loc["rated", "GenPwr"]
@@ -140,7 +140,7 @@ def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp
     assert "Standard errors of the statistics" in page
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_closed_loop_case_among_other_seas(results):
     case = results["rated"].case
     others = [replace(case, sea=replace(case.sea, significant_height=h)) for h in (0.5, 2.4, 7.0)]
@@ -160,7 +160,7 @@ def test_a_case_among_many_wind_speeds(oc4):
         assert_same(table.statistics.take(k), alone.all_statistics)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_parked_case_has_its_own_operating_point(oc4, mixed):
     """The study operates at this wind speed. Feathered blades have a small part of that thrust."""
     (parked,) = fowtio.analyse(oc4.model, [mixed["parked"].case])

@@ -37,6 +37,7 @@ def recorded(oc4_folder):
     return assemble_study(fowtio.load(oc4_folder / "oc4_records.fowt"))
 
 
+@pytest.mark.slow
 def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
     """A thrust of c (u - v) is a damping of c, and a force of c per m/s of wind."""
     point, slope = operating.points[0], 8e4
@@ -65,6 +66,7 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
     np.testing.assert_allclose(found, expected[..., 0], atol=1e-9 * np.abs(found).max())
 
 
+@pytest.mark.slow
 def test_deck_alone_runs_with_its_controller(operating):
     """Below rated wind the torque follows the wind, above it pitch holds speed and power."""
     loads = {item.case.name: item for item in solve_cases(operating).case_results}
@@ -80,6 +82,7 @@ def test_deck_alone_runs_with_its_controller(operating):
     assert np.degrees(high.mean[pitch]) == pytest.approx(14.92, rel=0.03)
 
 
+@pytest.mark.slow
 def test_thrust_makes_pitch_skewed(recorded):
     """Below rated wind thrust grows with the square of the wind, at rated wind it is the largest.
 
@@ -115,6 +118,7 @@ def linearised(oc4_folder, tmp_path_factory):
     return fowtio.load(path)
 
 
+@pytest.mark.slow
 def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     """From coefficients that are 20 % too small to those of AeroDyn's blades, which the files do
     not know.
@@ -137,6 +141,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
             assert own.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.02)
 
 
+@pytest.mark.slow
 def test_blade_data_are_not_fitted_to_linearisations(operating, linearised):
     model = read_model(linearised)
     performance = model.turbines[-1].rotor(model).performance
@@ -153,6 +158,7 @@ def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
     assert loads[0].statistics.std[loads[0].channels.index("RootMxb1")] > 1e6  # gravity
 
 
+@pytest.mark.slow
 def test_tower_has_drag_in_operation_where_aerodyn_asks_for_it(operating, recorded):
     """The moorings hold thrust and drag: rho/2 Cd U^2 on a cone of 6.5 to 3.87 m, 77.6 m high."""
     for with_drag, without in zip(operating.points, recorded.points, strict=True):
@@ -201,6 +207,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monk
     assert pitch == pytest.approx(rotor.controller.held_pitch)
 
 
+@pytest.mark.slow
 def test_overspeed_and_small_negative_damping(operating, monkeypatch):
     """Beyond the controller's own shutdown speed, and by the margin of the damping."""
     state = next(s for s in operating.cases if s.name == "op18")
@@ -222,6 +229,7 @@ def test_overspeed_and_small_negative_damping(operating, monkeypatch):
         assert {a.code: a.severity for a in alerts if a.code != "sampling_error"} == found
 
 
+@pytest.mark.slow
 def test_the_spectra_of_a_simulated_rotor_have_its_variances(operating):
     """Near rated wind speed, the limits of the controller make the linear spectra far too large."""
     case = replace(operating.cases[0], wind_speed=11.5)

@@ -165,7 +165,7 @@ def test_a_taut_line_has_the_peak_of_long_simulations(taut):
     assert "T[1]" in [row[0] for row in tables.standard_errors(item).rows]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_roll_moment_of_the_yaw_bearing_follows_the_torque_near_rated_wind_speed():
     """Three hours of simulate and one of OpenFAST both give 9.96 MN m, with an error of 6 %."""
     model, case = scorecard_case("semi_15mw", "low")
@@ -173,7 +173,7 @@ def test_the_roll_moment_of_the_yaw_bearing_follows_the_torque_near_rated_wind_s
     assert moment.mean - moment.expected_minimum == pytest.approx(9.96e6, rel=0.12)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("floater", "wind", "is_taut"), [("15mw", 7.0, False), ("10mw", 0, True)])
 def test_a_skewed_tension_counts_only_if_the_line_causes_that(floater, wind, is_taut):
     """Below rated wind speed, the thrust grows with the square of the wind."""

@@ -88,12 +88,14 @@ def full(still, oc4_folder):
     )
 
 
+@pytest.mark.slow
 def test_the_wave_fit_of_a_floater_without_drag_is_within_two_and_a_half_per_cent(full):
     """The fit aims at 2 %. Its poles depend on rounding, and some processors end at 2.3 %."""
     _, waves = full
     assert waves.worst < 0.025
 
 
+@pytest.mark.slow
 def test_direct_route_is_the_assembled_model(still, full):
     record, waves = full
     state = next(s for s in still.cases if s.wind_speed == 0 and s.sea.kind == "white_noise")

@@ -59,7 +59,7 @@ def assert_same_statistics(one, other, tolerance):
             assert other[name].mean == pytest.approx(one[name].mean, abs=tolerance * std), name
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_tower_and_hull_modes_are_those_of_openfast():
     """Within 2 %; a rigid hull gives the tower 13 % more."""
     table = elastic_hull.modes()
@@ -78,7 +78,7 @@ def test_loads_in_the_waves_of_a_record_are_those_of_openfast():
     assert table["correlation"].min() > 0.9
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_mean_loads_under_a_heeling_moment_are_those_of_openfast(tmp_path):
     """Means of 102 s of OpenFAST 5.0.0 in still water, weighted by a Hann window.
 
@@ -92,7 +92,7 @@ def test_mean_loads_under_a_heeling_moment_are_those_of_openfast(tmp_path):
     assert {name: found[name].mean for name in openfast} == pytest.approx(openfast, rel=0.05)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_very_stiff_frame_gives_the_rigid_results(model):
     rigid = fowtio.build(with_options(model.source.study, hull_modes=0))
     assert rigid.hull is None
@@ -101,7 +101,7 @@ def test_a_very_stiff_frame_gives_the_rigid_results(model):
     assert_same_statistics(one.statistics, other.statistics, 0.005)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_tower_damper_acts_on_a_very_stiff_frame_as_on_a_rigid_hull(tmp_path):
     """The damper of 20 t is tuned to the tower's mode."""
     deck = shutil.copytree(DECK.parent, tmp_path / "input") / DECK.name
@@ -173,7 +173,7 @@ def test_a_stiff_frame_of_a_hull_file_gives_the_rigid_results_in_operation(spar)
         assert own.std() == pytest.approx(expected.std(), rel=0.005), name
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_top_of_a_spar_carries_the_loads_of_the_tower_base(spar):
     """Nothing but an end plate lies between them, whatever wind and controller do."""
     case = next(case for case in spar.source.load_cases if case.name == "rated")
@@ -234,7 +234,7 @@ def test_the_stress_of_a_tapered_member_is_that_at_its_joint(tmp_path):
     assert result.member_stresses["M1J1Stress1"].std == pytest.approx(by_hand, rel=0.005)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_drag_with_a_filter_below_the_waves_gives_the_loads_of_plain_drag(model, tmp_path):
     def filtered(text):
         return text.replace(

@@ -57,6 +57,7 @@ def script(name):
     return runpy.run_path(str(VALIDATION / "scripts" / name))["comparison"]
 
 
+@pytest.mark.slow
 def test_a_farm_of_one_is_the_single_turbine_with_the_wave_phase_of_its_position():
     model = shared_model(VALIDATION / "oc4_deepcwind/input/moordyn.fst")
     model = model.with_value("mooring.dynamics.in_waves", True)

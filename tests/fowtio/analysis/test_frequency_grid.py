@@ -59,6 +59,7 @@ def test_four_times_the_frequencies(study, names):
     assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()
 
 
+@pytest.mark.slow
 def test_the_harmonics_of_a_steady_rotor_are_resolved():
     """3P lies beside the tower's modes. Without frequencies at it, σ is 2.6 % off."""
     model = fowtio.build(ROOT / "validation/oc4_deepcwind/input/operating.fst")
@@ -69,6 +70,7 @@ def test_the_harmonics_of_a_steady_rotor_are_resolved():
     assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()
 
 
+@pytest.mark.slow
 def test_load_cases_with_grids_of_different_lengths_are_saved_whole(tlp, tmp_path):
     model, cases = tlp
     results = fowtio.analyse(model, cases)
@@ -81,6 +83,7 @@ def test_load_cases_with_grids_of_different_lengths_are_saved_whole(tlp, tmp_pat
         assert float(psd.integrate("frequency")) == pytest.approx(variance, rel=0.02)
 
 
+@pytest.mark.slow
 def test_tlp_heave_against_the_variance_of_an_oscillator(tlp):
     """A narrow resonance has the variance π S / (2 B C), with the force PSD S at its frequency."""
     model, (_, storm) = tlp
@@ -95,6 +98,7 @@ def test_tlp_heave_against_the_variance_of_an_oscillator(tlp):
     assert resonant == pytest.approx(expected, rel=0.01)  # the added mass varies with frequency
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "sea",
     [
@@ -110,6 +114,7 @@ def test_a_narrow_swell_keeps_its_height(tlp, sea):
     assert 4 * np.sqrt(variance) == pytest.approx(2.0, rel=0.015)  # the requirement for σ
 
 
+@pytest.mark.slow
 def test_alerts_of_a_range_that_is_too_narrow(tlp):
     assert not messages(*tlp, "frequency_grid")
     text = messages(*tlp, "frequency_grid", frequency_high=0.5)
@@ -120,12 +125,14 @@ def test_alerts_of_a_range_that_is_too_narrow(tlp):
         fowtio.analyse(*tlp, replace(DEFAULT, frequency_low=20.0))
 
 
+@pytest.mark.slow
 def test_alerts_of_unresolved_resonances(tlp):
     assert messages(*tlp, "unresolved_resonance", frequencies=np.linspace(0.0003, 2, 150))
     coarse = {"frequencies": np.linspace(0.0003, 2, 150), "max_iterations": 1}
     assert "did not converge" in messages(*tlp, "unresolved_resonance", **coarse)
 
 
+@pytest.mark.slow
 def test_undamped_surge_has_its_mean_variance_over_a_sea_state():
     """σ² = π S T / (4 m k); the 3 % allow for the response away from the resonance."""
     model, (case,) = bundled("iti_barge/iti", "white_noise")
@@ -148,6 +155,7 @@ def test_undamped_surge_has_its_mean_variance_over_a_sea_state():
     assert any("its resonance is undamped" in alert.message for alert in results.alerts)
 
 
+@pytest.mark.slow
 def test_the_tlp_converges_in_oblique_waves(tlp):
     """They excite the undamped yaw. The limit is that of `benchmarks/convergence.py`."""
     model, (_, storm) = tlp
@@ -158,6 +166,7 @@ def test_the_tlp_converges_in_oblique_waves(tlp):
     assert default.statistics.std == pytest.approx(fine.statistics.std, rel=0.015)
 
 
+@pytest.mark.slow
 def test_alert_of_a_resonance_that_does_not_become_stationary(tlp):
     model, cases = tlp
     assert "0.44 Hz" in messages(model, cases, "undamped")  # heave
@@ -165,6 +174,7 @@ def test_alert_of_a_resonance_that_does_not_become_stationary(tlp):
     assert not messages(damped, cases[1:], "undamped")
 
 
+@pytest.mark.slow
 def test_alert_of_a_response_that_depends_on_a_small_damping(tlp):
     model, cases = tlp
     assert "0.44 Hz" in messages(model, cases, "light_damping")  # heave
@@ -185,6 +195,7 @@ def test_slow_drift_extremes_do_not_depend_on_the_step_of_the_qtf():
     np.testing.assert_allclose(coarse, fine, rtol=0.03)  # the requirement for maxima
 
 
+@pytest.mark.slow
 def test_an_unresolved_load_case_is_independent_of_the_table(tlp):
     """The undamped yaw resonance amplifies rounding errors to tens of per cent."""
     model, (_, storm) = tlp
@@ -197,6 +208,7 @@ def test_an_unresolved_load_case_is_independent_of_the_table(tlp):
     assert among.statistics.std == pytest.approx(alone.statistics.std, rel=2e-3)
 
 
+@pytest.mark.slow
 def test_lobes_of_a_spectrum_are_no_resonance():
     """Lobes that are about one step wide, as in the short-wave excitation of a large hull."""
     model, _ = bundled("oc4_deepcwind/oc4")

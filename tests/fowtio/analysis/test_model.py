@@ -91,7 +91,7 @@ def pitch_gain(model, inputs):
     [(s, c) for s in (TABULATED, CONTROLLED) for c in (line_length, ballast, tower_stiffness)]
     + [(CONTROLLED, pitch_gain)],
 )
-@pytest.mark.ci_cases("oc4_operating.fowt-ballast")
+@pytest.mark.slow
 def test_a_change_in_memory_equals_the_edited_file(models, folder, study, change):
     cases = (
         (CALM, STEADY) if study == TABULATED else (TURBULENT if change is pitch_gain else STEADY,)
@@ -182,6 +182,7 @@ def test_a_pickled_model_needs_neither_files_nor_source(models, folder):
         np.testing.assert_allclose(figures(copy), expected, rtol=1e-6)  # rounding
 
 
+@pytest.mark.slow
 def test_unchanged_parts_are_not_computed_again(models, monkeypatch, tmp_path):
     def counted(module, name):
         monkeypatch.setattr(module, name, Mock(wraps=getattr(module, name)))

@@ -270,7 +270,7 @@ def test_better_than_a_plain_model(oc4_validation, channel, plain):
     assert found.rao_error < found.rao_error_smoothed < plain
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_scatter_of_one_seed_is_no_rao_error(oc4):
     """In the waves of seed 1, the surge RAO is as accurate as in all six seeds: within 5 %."""
     all_seeds = oc4.model.source.study.references[0]
@@ -315,7 +315,7 @@ def test_run_and_validation_agree(oc4_loads, oc4_validation):
         assert std == pytest.approx(c.std, rel=c.interval), c.name
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_quadratic_drag_explains_what_is_left(oc4):
     """With the drag force itself on the record of one seed the RAO error shrinks: the linearisation
     is what it consists of.
@@ -469,7 +469,7 @@ def test_a_few_degrees_of_freedom_by_name(oc4):
         )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_grid_converges(oc4, oc4_loads):
     """400 frequencies against 3000: every channel that moves within 0.5 % in all states."""
     fine = assemble_study(

@@ -39,6 +39,7 @@ def run(model):
     return analyse
 
 
+@pytest.mark.slow
 def test_blade_2_has_the_loads_of_blade_1_a_third_of_a_turn_later(run):
     first, later = run(10), run(130)
     second = statistics(first.point.other_blades, first.response, 3600.0, rainflow=False)
@@ -63,6 +64,7 @@ def edgewise_peak_factors(folder, floater):
 KNOWN_ERROR = pytest.mark.xfail(strict=True, reason="see docs/reference/limits.md")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("floater", ["spar_5mw", pytest.param("semi_22mw", marks=KNOWN_ERROR)])
 def test_gusts_skew_the_edgewise_moment_as_in_simulations(oc4_folder, floater):
     """The simulated peaks have standard errors of 1.5 to 3.5 %."""
@@ -91,6 +93,7 @@ def test_the_wind_inputs_carry_the_whole_spectrum_of_each_load(model, averaging)
     assert found == pytest.approx(expected, rel=0.01)  # 0.2 % may be left, at other frequencies
 
 
+@pytest.mark.slow
 def test_the_extremes_cover_all_azimuths(run):
     names = ["RootMyb1", "RootMxb1", "TwrBsMyt", "TwrBsMxt"]
     found = run(None).largest

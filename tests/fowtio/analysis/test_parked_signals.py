@@ -18,6 +18,7 @@ def model():
     return shared_model(ROOT / "validation/oc4_deepcwind/input/operating.fst")
 
 
+@pytest.mark.slow
 def test_the_thrust_balances_the_shear_force_in_the_tower(model):
     """Flat blades and no tower drag: the thrust is the only horizontal load of the wind.
 

@@ -69,7 +69,7 @@ def test_a_resonance_is_noted_where_the_rotor_meets_it(controlled, factor, wind_
     assert [a.severity for a in alerts if a.code == "tower_resonance"] == severities
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("factor", "result"), [(1.0, "failed"), (1.9, "failed"), (3.0, "passed")])
 def test_the_verdict_covers_all_speeds_of_the_controller(controlled, factor, result):
     study = fowtio.fatigue_study(stiffened(controlled, factor), cases=[steady(18.0)])

@@ -85,6 +85,7 @@ def test_a_current_loads_the_lines_if_the_water_moves_around_them(deck):
     assert 0.2 * across < (surge[1] - surge[0]) * point.mean.stiffness[0, 0] < across
 
 
+@pytest.mark.slow
 def test_lines_in_a_current_have_the_mean_offset_of_the_waves_in_either_direction(deck):
     """Waves increase the mean drag. The tension along a line is computed at the final offset."""
     model = fowtio.build(deck / "moordyn.fst").with_value("mooring.dynamics.in_waves", True)
@@ -126,6 +127,7 @@ def test_run_checks_a_cable_against_its_limits(deck, cli, tmp_path):
     assert "Min bend radius" in (tmp_path / "out/report.html").read_text(encoding="utf-8")
 
 
+@pytest.mark.ci_cases("network")
 @pytest.mark.parametrize(
     "name",
     [
@@ -140,6 +142,7 @@ def test_tensions_against_moordyn(name):
         assert np.abs(errors[key]).max() < tolerance, key
 
 
+@pytest.mark.ci_cases("catenary_cable")
 @external
 @pytest.mark.parametrize(
     "name",

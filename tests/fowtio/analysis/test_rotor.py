@@ -138,7 +138,7 @@ def test_gradients_are_those_of_the_general_rule(study, deck):
         assert np.isclose(turbine.gradient_force[row, dof], rule[row, dof], rtol=0.02)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_free_generator_closes_the_loop(study, deck):
     entry = rotor_entry(study("0.5 FloatGain - x\n"))
     model = read_model(replace(load(deck.path), rotor=entry, dofs=(*DOFS, "generator_azimuth")))

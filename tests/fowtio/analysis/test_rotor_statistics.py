@@ -60,12 +60,14 @@ def assert_converged(one, other):
     assert one.largest == pytest.approx(other.largest, rel=0.03)
 
 
+@pytest.mark.slow
 def test_another_seed_changes_little(run, rated):
     other = run(seed=1)
     assert other.largest["RotSpeed"] != rated.largest["RotSpeed"]
     assert_converged(other, rated)
 
 
+@pytest.mark.slow
 def test_extremes_grow_with_the_duration_within_the_limits(run):
     names = ["RotSpeed", "RtAeroFxh", "BldPitch1", "GenTq"]
     short, long = (run(realisations=16, duration=d).statistics.select(names) for d in (600, 10800))
@@ -74,6 +76,7 @@ def test_extremes_grow_with_the_duration_within_the_limits(run):
     assert long.maximum[3] == pytest.approx(RATED_TORQUE, rel=1e-4)  # digits of DISCON.IN
 
 
+@pytest.mark.slow
 def test_limits_hold_in_steady_wind(study, run):
     """The linearised controller would pitch below zero in these waves."""
     sea = replace(study.cases[1].sea, significant_height=12.0)
@@ -107,6 +110,7 @@ def test_history_of_the_rotor_is_simulated(rated):
     np.testing.assert_allclose(*both, rtol=3e-3)
 
 
+@pytest.mark.slow
 def test_a_long_time_step_is_reported(study, tmp_path):
     quick = replace(study, cases=study.cases[:1], settings=replace(study.settings, realisations=16))
     found = write_simulation_of(fowtio.build(quick), tmp_path, None, 1, step=1.0, duration=60.0)
@@ -232,6 +236,7 @@ def test_a_storm_has_its_variances_and_dels_with_a_linear_turbine(monkeypatch):
     assert {estimate for estimate, _ in missed} <= {"maximum", "minimum"}, missed
 
 
+@pytest.mark.slow
 def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):
     monkeypatch.setattr(RotorSimulator, "reference_sea", lambda *_: None)
     assert_converged(rated, run())

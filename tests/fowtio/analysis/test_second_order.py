@@ -91,6 +91,7 @@ def test_moving_lines_damp_slow_drift(folder):
     assert 0.5 < moving.statistics.std[surge] / fixed.statistics.std[surge] < 0.95
 
 
+@pytest.mark.slow
 def test_what_was_used_is_said(folder):
     texts = [str(a) for a in operating_point_alerts(solved(folder, heading=30.0)[0])]
     assert any("no second-order wave forces for its heading of 30°" in t for t in texts)
@@ -102,6 +103,7 @@ def test_what_was_used_is_said(folder):
     assert "oc4.12s" in missing["second_order_file"]
 
 
+@pytest.mark.slow
 def test_forces_of_members_for_a_file_that_is_missing(folder):
     """The file that a run writes of them is the missing one: surge and pitch are the same with it.
 
@@ -132,6 +134,7 @@ def test_the_members_take_the_mean_surge_force_of_a_file(folder):
     assert np.all(mean[in_file, 4] != 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("study", "error"), [("mit_tlp/tlp", 1e-3), ("oc4_deepcwind/oc4", 0.04)])
 def test_tensions_of_a_floater_that_is_pushed_aside(study, error):
     """By 2 m against the equilibrium with exact catenaries; tension legs pull the hull down.

@@ -61,7 +61,7 @@ def test_a_bad_file_is_named(trial, text, words):
         fowtio.load(study)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_extreme_turbulence(oc4_folder, tmp_path):
     text = (oc4_folder / "oc4.fowt").read_text()
     for part in ("input", "linearisation", "reference"):

@@ -241,6 +241,7 @@ def test_a_line_that_cannot_reach(trial, refused):
     refused(study, "MAP.dat", "line 1", "cannot reach", "300 m")
 
 
+@pytest.mark.slow
 def test_a_floater_that_sinks(trial, refused):
     """A mass a hundred times too large: no mean offset with these moorings."""
     study = trial()
@@ -287,6 +288,7 @@ def test_mass_from_a_file_without_load_inputs(trial, refused):
     refused(study, "m.1.lin", "load inputs", "LinInputs = 2")
 
 
+@pytest.mark.slow
 def test_turbine_on_springs_without_its_deck(cli, trial):
     """Springs and dampers are identified, with a note; 2 % allows for the estimated dampers."""
     study = trial(rows=[ROW.format(wind=11.0, deck="-", mass="auto")], copy=COPY, wind=11.0)
@@ -340,6 +342,7 @@ def test_deck_of_another_model(trial, refused):
 # --- writing --------------------------------------------------------------------------------------
 
 
+@pytest.mark.ci_cases("False-blow2")
 @pytest.mark.parametrize(
     "blow", [KeyboardInterrupt, OSError(28, "No space left on device"), RuntimeError("bug")]
 )
@@ -405,6 +408,7 @@ def test_json_of_a_refused_study_stays_empty(trial, cli):
     assert "NFrek" in found.err
 
 
+@pytest.mark.slow
 def test_a_still_sea(trial, cli):
     """Nothing moves: no warning, no NaN in the document."""
     study = trial()

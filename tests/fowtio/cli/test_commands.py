@@ -83,7 +83,7 @@ def test_wrong_usage_exits_with_two(cli, arguments):
 # --- init -----------------------------------------------------------------------------------------
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_init_writes_a_study_that_runs(cli, tmp_path):
     found = cli("init", tmp_path / "new", "--json")
     study = Path(document(found)["study"])
@@ -119,7 +119,7 @@ def test_init_takes_an_empty_folder_and_refuses_any_other(cli, tmp_path):
 # --- modes ----------------------------------------------------------------------------------------
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_modes_json(cli, oc4_folder):
     found = document(cli("modes", oc4_folder / "oc4.fowt", "--json"))
     by_name = {m["name"]: m for m in found["modes"]}
@@ -133,7 +133,7 @@ def test_modes_json(cli, oc4_folder):
     assert found["units"]["period_s"] == "s"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_modes_at_any_wind_speed(cli, oc4_folder):
     found = document(cli("modes", oc4_folder / "oc4.fowt", "--json", "--wind-speed", 9.5))
     assert [p["wind_speed"] for p in found["operating_points"]] == [9.5]
@@ -143,7 +143,7 @@ def test_modes_at_any_wind_speed(cli, oc4_folder):
     assert "no linearisation at 30 m/s" in outside.err
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_modes_for_people(cli, oc4_folder):
     found = cli("modes", oc4_folder / "oc4.fowt")
     assert found.code == 0
@@ -166,7 +166,7 @@ def finished(oc4_folder, tmp_path_factory):
     return json.loads(done.stdout), folder, done.stderr
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_run_json(finished, oc4_loads):
     found, _, _ = finished
     assert set(found["states"]) == {"white_noise", "operating", "storm"}
@@ -196,12 +196,12 @@ def test_run_json(finished, oc4_loads):
     assert set(found["mean_offset"]) == set(found["units"]["mean_offset"])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_run_is_silent_on_the_side(finished):
     assert finished[2] == ""
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_run_without_figures_writes_tables_only(finished):
     found, folder, _ = finished
     assert found["files"]
@@ -212,7 +212,7 @@ def test_run_without_figures_writes_tables_only(finished):
     assert [p.name for p in folder.parent.iterdir()] == ["results"]  # no temporary folder is left
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_results_can_be_read_back(finished):
     """The netCDF file holds what the document says."""
     xarray = pytest.importorskip("xarray")
@@ -224,7 +224,7 @@ def test_results_can_be_read_back(finished):
                 assert value == pytest.approx(expected["std"], rel=1e-12), (state, channel)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_run_with_figures(cli, trial):
     study = trial()
     found = cli("run", study, "-o", study.parent / "out")
@@ -258,7 +258,7 @@ def test_terminal_without_greek_letters(trial, monkeypatch, encoding):
     assert "?" not in text
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_quiet_run_says_nothing_and_a_second_one_replaces_the_first(cli, trial):
     study = trial()
     out = study.parent / "out"
@@ -316,7 +316,7 @@ def test_check_changes_nothing(cli, trial):
     assert np.allclose(total, found["operating_points"][0]["sum"]["mass"])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_check_says_who_contributes_what(cli, oc4_folder):
     found = cli("check", oc4_folder / "oc4.fowt", "--details")
     assert found.code == 0
@@ -349,7 +349,7 @@ def test_check_of_a_single_file(cli, oc4_folder, name):
 # --- validate -------------------------------------------------------------------------------------
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_validate_json_and_tolerance_met(cli, oc4_folder, tmp_path):
     study = one_reference(oc4_folder, tmp_path, 10.0)  # one seed scatters by 5 %
     result = cli("validate", study, "--json", "-o", tmp_path / "out")

@@ -85,12 +85,14 @@ def assert_agree(label, found, expected, keys=KEYS):
     assert errors.max() < TOLERANCE, (label, worst, pairs[worst])
 
 
+@pytest.mark.slow
 def test_run(command, expected):
     states = command("run", "--no-figures")["states"]
     for name in CASES:
         assert_agree(f"run, {name}", states[name]["statistics"], expected[name])
 
 
+@pytest.mark.slow
 def test_loads(command, study, expected):
     """The lifetime DEL is that of the operating case, which has all hours of the year."""
     design = command("loads", "--as-is", "--no-figures")["design"]
@@ -116,6 +118,7 @@ def test_validate(command, expected):
         assert ("the wind, from" in taken) == (name == "operating")
 
 
+@pytest.mark.slow
 def test_explore(command, study, expected, tmp_path, monkeypatch):
     """With fewer stops, for speed. In closed loop the response is not linear in the turbulence."""
     for name in (

@@ -122,7 +122,7 @@ def test_one_body_of_several(converted, refused, tmp_path):
     assert_equal(read_hydro(tmp_path / "a.nc"), read_hydro(source, body=2), 0.0)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_weight_is_taken_out_of_capytaine_hydrostatics(converted, tmp_path):
     """A stiffness with the weight of a mass m at height z has -m g z in pitch; Capytaine's says so
     unless it is told.
@@ -201,7 +201,7 @@ def test_what_a_moordyn_file_loses_is_said(converted, oc4_folder, tmp_path):
 # --- time series, metocean records, results -------------------------------------------------------
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_time_series_through_all_forms(converted, oc4_folder, tmp_path):
     source = oc4_folder / "reference" / "wn7_s1.outb"
     want, before = read_timeseries(source), source
@@ -227,7 +227,7 @@ def test_metocean_record_becomes_clean(converted, sample_files, tmp_path):
     assert any("repeating another" in note for note in found["notes"])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
     """The committed study's own results: every variable a long table with the number of its
     values.
@@ -284,7 +284,7 @@ def test_words_for_people(cli, sample_files, tmp_path):
 # --- a study with converted files -----------------------------------------------------------------
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial, oc4_folder):
     """The embedded deck with its moorings as MoorDyn and its coefficients as Capytaine netCDF: the
     same model.

@@ -90,7 +90,7 @@ def tables(draw):
 
 
 @given(tables(), st.sampled_from([80, 100, 120]))
-@pytest.mark.extended
+@pytest.mark.slow
 def test_any_table_fits_and_loses_nothing(table, width):
     text = table.fitted(width)
     assert max(map(len, text.splitlines())) <= width

@@ -34,7 +34,7 @@ def assert_is_analysis(found, model, case, tolerance):
         assert values.values == pytest.approx(getattr(expected, name), rel=tolerance)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_reused_turbine_gives_the_full_analysis_within_the_tolerance(model):
     found = fowtio.sweep(model, [WINDY], {"mooring.length": [827.0, 830.0, 835.0]}, COARSE)
     assert found["reused"].values.ravel().tolist() == [False, True, True]
@@ -44,7 +44,7 @@ def test_a_reused_turbine_gives_the_full_analysis_within_the_tolerance(model):
     assert_is_analysis(found.sel({"mooring.length": 830.0}), shorter, WINDY, 0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_means_are_checked_in_still_water(model):
     """At a heel of 20°, the turbine that was linearised upright is 6 % off in its base moment."""
     still = replace(CALM, sea=fowtio.SeaState(kind="still"))
@@ -53,14 +53,14 @@ def test_the_means_are_checked_in_still_water(model):
     assert found["reuse_error"].min() > 0.02
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_both_ends_of_a_range_are_checked_for_error_alerts(model):
     """Lines of 740 and 750 m pull the floater down by more than a quarter of its buoyancy."""
     found = fowtio.sweep(model, [CALM], {"mooring.length": [740.0, 750.0, 850.0, 930.0]}, COARSE)
     assert all("sinks" in reason for reason in found["reason"].values[:2].ravel())
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_each_parameter_is_a_dimension(model):
     mass = model.platform.mass * np.array([0.999, 1.0, 1.001])
     lengths = [np.array([835.0, 830.0, 835.0]), 838.0]
@@ -73,7 +73,7 @@ def test_each_parameter_is_a_dimension(model):
     assert_is_analysis(found.isel({"platform.mass": 2, "mooring.length": 0}), variant, CALM, 1e-12)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_factors_and_ballast_give_the_statistics_and_periods_of_the_changed_model(model):
     keel, factors = (0.0, 0.0, -18.0), {"tower.stiffness_fa": [1.2]}
     grid = fowtio.sweep(

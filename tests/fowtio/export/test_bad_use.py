@@ -67,6 +67,7 @@ def test_bad_use_under_the_sanitizers(spring, tmp_path):
     assert "refusals told" in _output(program, _resources(spring["2.0"], tmp_path))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("valgrind") is None, reason="valgrind is not installed")
 def test_bad_use_under_valgrind(spring, tmp_path):
     program = _compiled(tmp_path / "driver", "-g", *_names(), DRIVER, FMI2)
@@ -174,6 +175,7 @@ def test_data_files_with_a_valid_checksum_and_wrong_contents(oc4_folder, sanitiz
     assert 1 < loaded < len(folders)
 
 
+@pytest.mark.slow
 def test_the_sources_compile_without_warnings(tmp_path):
     """Without optimisation; the slow test adds what only the optimiser finds."""
     for version in ("2.0", "3.0"):

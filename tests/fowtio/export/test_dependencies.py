@@ -77,7 +77,7 @@ def _assert_true(found, declared):
 
 
 @pytest.mark.parametrize("controller", ["deck", "none"])
-@pytest.mark.ci_cases("deck")
+@pytest.mark.slow
 def test_an_operating_turbine(oc4_folder, tmp_path, controller):
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     inputs = ["wave_force", "sea", "wind", "turbulence", "tower_force"]
@@ -101,6 +101,7 @@ def test_an_operating_turbine(oc4_folder, tmp_path, controller):
     assert ("Generator.Power", "Wind.Speed") not in declared
 
 
+@pytest.mark.slow
 def test_a_moving_base(oc4_folder, tmp_path):
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     options = {"case": "op18", "inputs": ["motion", "wind"], "wind_speeds": [], "check": None}

@@ -98,6 +98,7 @@ def test_what_is_no_fmu_is_said(cli, tmp_path):
     assert "FMU" in done.err
 
 
+@pytest.mark.ci_cases("arguments2-both", "arguments6-crane=20,0,15", "arguments7-cs or both")
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("arguments", "words"),
@@ -119,7 +120,7 @@ def test_export_says_what_is_wrong(cli, oc4_folder, tmp_path, arguments, words):
     assert not (tmp_path / "x.fmu").exists()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_missing_cross_compiler_is_said(cli, oc4_folder, tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", "")
     monkeypatch.setenv("FOWTIO_CACHE", str(tmp_path))

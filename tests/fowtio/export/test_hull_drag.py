@@ -88,6 +88,7 @@ def test_few_elements_have_the_drag_of_members_and_matrix(oc4_loads):
     assert power == pytest.approx(exact @ velocity, rel=0.02)  # twice the mean error of the fit
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("motion", "to_si"), [("Surge", 1), ("Heave", 1), ("Pitch", np.pi / 180)])
 def test_free_decays_beside_openfast(storm, oc4_folder, motion, to_si):
     record = read_output(oc4_folder / "reference" / f"decay_{motion.lower()}.outb")
@@ -102,6 +103,7 @@ def test_free_decays_beside_openfast(storm, oc4_folder, motion, to_si):
     assert peaks[0] == pytest.approx(peaks[1], rel=0.03)  # the tolerance of the FMU's fits
 
 
+@pytest.mark.slow
 def test_a_lower_sea_has_its_own_drag(storm):
     """Within the tolerance of `--check`; linear drag is worse."""
     case, model = storm.linearised.case, storm.linearised.result.model
@@ -136,7 +138,7 @@ KEEPS_THIRD_ORDER = pytest.mark.xfail(
         ("still", 60),
     ],
 )
-@pytest.mark.ci_cases("still-30")
+@pytest.mark.slow
 def test_swell_at_the_heave_resonance_beside_harmonic_balance(request, export, heading):
     """Here drag both drives and damps the hull. Both engines get the same waves."""
     exported = request.getfixturevalue(export)
@@ -161,6 +163,7 @@ def test_swell_at_the_heave_resonance_beside_harmonic_balance(request, export, h
         assert record[settled, 2].all()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("inputs", "start", "in_range"),
     [
@@ -179,6 +182,7 @@ def test_the_range_of_linearised_forces(storm, inputs, start, in_range):
         assert runner.run(1, 0.1, inputs, ["Status.InRange"], start)[-1, 0] == in_range
 
 
+@pytest.mark.slow
 def test_a_release_in_degrees_is_refused_and_a_large_one_is_reported(storm):
     with pytest.raises(fowtio.ModelError, match=r"0\.5 rad"):
         fowtio.simulate_fmu(storm.files["2.0"], duration=1.0, start={"Initial.Pitch": 4.0})
@@ -200,6 +204,7 @@ def test_waves_raise_the_mean_drag_of_a_current(oc4, tmp_path):
     assert np.subtract(in_waves, calm) == pytest.approx(increase, rel=0.03)  # as for σ
 
 
+@pytest.mark.slow
 def test_linear_drag_holds_at_the_amplitude_that_it_states(storm):
     velocity = storm.linearised.tables.drag.equivalent_velocities(0)[0]
     outputs = ["Platform.SurgeVelocity", "Status.InRange"]
@@ -226,6 +231,7 @@ def test_directional_derivatives_include_the_drag(tmp_path):
         assert np.trace(runner.matrices([], [])[0]) == pytest.approx(-2 * 0.5 / MASS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["drag", "initial"])
 def test_the_check_of_releases_finds_a_wrong_binary(storm, tmp_path, fault):
     assert finding_of(release_trial, storm).passed
@@ -238,6 +244,7 @@ def test_the_check_of_releases_finds_a_wrong_binary(storm, tmp_path, fault):
     assert not finding_of(release_trial, storm, write_fmu(wrong, tmp_path / "wrong.fmu")).passed
 
 
+@pytest.mark.slow
 def test_steady_wind_in_still_water(oc4_folder, tmp_path):
     """The controller makes surge unstable at rest, but drag keeps it small."""
     still = fowtio.SeaState(kind="still")

@@ -61,9 +61,8 @@ def exported(tmp_path_factory):
     return _exported("5mw", "above", tmp_path_factory.mktemp("individual"))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("study", "case"), CASES)
-@pytest.mark.ci_cases("15mw_unsteady-above")
 def test_the_state_space_has_the_moments_of_openfast(study, case):
     model = fowtio.state_space(_model(study), case, headings=[], inputs=INPUTS)
     _assert_agrees(script.state_space_changes(model), study, case)
@@ -72,7 +71,7 @@ def test_the_state_space_has_the_moments_of_openfast(study, case):
         assert errors[channel, f"blade_pitch_{part}"] < 0.02
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_binary_has_the_moments_of_openfast(exported, tmp_path):
     _assert_agrees(script.fmu_changes(exported.files["2.0"], tmp_path), "5mw", "above")
 
@@ -177,7 +176,7 @@ def test_unknown_inputs_of_the_state_space_are_refused():
         fowtio.state_space("any.fowt", inputs=["cyclic"])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_what_cannot_have_an_individual_pitch_is_refused(oc4_folder, tmp_path):
     with pytest.raises(ModelError, match="--controller none"):
         fowtio.export_fmu(_model("5mw"), tmp_path, inputs=INPUTS)

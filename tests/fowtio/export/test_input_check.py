@@ -12,6 +12,7 @@ from tests.support.benches import finding_of
 pytestmark = pytest.mark.extended
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("controller", "wind_speed"), [("deck", 5.0), ("none", 11.4)])
 def test_the_inputs_of_a_rotor(oc4_folder, tmp_path, controller, wind_speed):
     """In light wind, the filter of the wind at the hub once made the simulation diverge."""

@@ -28,7 +28,7 @@ def _parked_point(study):
     return fowtio.analyse(fowtio.build(study), [case])[0].point
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_table_has_the_set_down_of_tendons(oc4_folder):
     """Tendons of the length L lower the platform by x² / 2L, and gain the buoyancy of that."""
     point = _parked_point(oc4_folder.parent / "mit_tlp/input/tlp.fst")
@@ -71,7 +71,7 @@ def test_newmans_approximation_needs_two_filters():
     assert filters @ products[0] @ filters.conj().T == pytest.approx(transfer[..., 0], abs=1e-9)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("deck", "force"),
     [
@@ -81,7 +81,6 @@ def test_newmans_approximation_needs_two_filters():
         ("scorecard/semitaut_5mw/main.fst", (2e6, 0.0)),
     ],
 )
-@pytest.mark.ci_cases("mit_tlp/input/tlp.fst-force1")
 def test_a_steady_pull_gives_the_equilibrium_of_the_lines(oc4_folder, tmp_path, deck, force):
     """Catenaries, tendons and ropes. With linear moorings, the offset errs by over a twentieth."""
     sea = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
@@ -134,7 +133,7 @@ def test_a_release_from_20_m_follows_openfast(parked):
     assert errors[0] < 0.1 < 0.3 < errors[1]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_recorded_waves_of_a_storm_give_its_slow_drift(drifting):
     """The target for mean and σ of surge is 15 %."""
     errors = []

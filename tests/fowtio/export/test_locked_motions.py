@@ -36,7 +36,7 @@ def locked_spar(lock: str) -> fowtio.Model:
 
 
 @pytest.mark.parametrize("lock", LOCKS)
-@pytest.mark.ci_cases("all", "all_and_tower", "hinge")
+@pytest.mark.ci_cases("all_and_tower", "hinge")
 def test_a_load_on_a_locked_motion_moves_nothing(lock, tmp_path):
     """A rigid support takes the whole step of 1 MN or 1 MN m, which does no work."""
     model = locked_spar(lock)

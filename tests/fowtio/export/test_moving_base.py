@@ -49,6 +49,7 @@ def test_the_felt_acceleration_is_that_of_a_rigid_body():
     assert linear[1:-1] == pytest.approx(exact, abs=1e-4 * np.abs(exact).max())
 
 
+@pytest.mark.ci_cases("dofs1")
 @extended
 @pytest.mark.parametrize("dofs", [("tower_fa1",), ("surge", "pitch")])
 def test_a_turbine_loads_its_base_with_its_mass_and_weight(oc4_folder, dofs):
@@ -77,7 +78,7 @@ def test_a_turbine_loads_its_base_with_its_mass_and_weight(oc4_folder, dofs):
 
 @extended
 @pytest.mark.parametrize(("study", "case"), [("oc4", "storm"), ("oc4_operating", "op12")])
-@pytest.mark.ci_cases("oc4_operating-op12")
+@pytest.mark.slow
 def test_the_motions_of_the_floating_fmu_give_its_loads(oc4_folder, tmp_path, study, case):
     model = shared_model(oc4_folder / f"{study}.fowt")
     wind = ["turbulence"] if case == "op12" else ["tower_force"]

@@ -45,6 +45,7 @@ LINEAR = {"Settings.LinearDrag": 1, "Settings.LinearMooring": 1}
 MOTIONS = [f"Platform.{d.capitalize()}" for d in PLATFORM_DOFS]
 
 
+@pytest.mark.slow
 def test_files_follow_the_rules(parked):
     """Rules of the standard, of both versions."""
     findings = [finding_of(standard_trial, parked, path) for path in parked.files.values()]
@@ -447,6 +448,7 @@ def test_the_operating_range(oc4, tmp_path):
     assert outside[-1, 3] == 0
 
 
+@pytest.mark.slow
 def test_wind(oc4, tmp_path):
     """Wind from outside: the static response of the linearisation. Turbulence inside: the variance
     of its spectrum, which ends when the wind comes from outside.
@@ -505,6 +507,7 @@ def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity
     assert measured == pytest.approx([stated[channel] for channel in outputs], abs=0.03)
 
 
+@pytest.mark.slow
 def test_the_check_finds_exchanged_inputs(parked, tmp_path):
     assert finding_of(input_trial, parked, parked.files["3.0"]).passed
     *others, lateral, vertical = parked.description.input_column
@@ -627,7 +630,7 @@ def _assert_responses(parked, lines, omega, band, column):
     assert np.abs(np.angle(ratio)).max() < PHASE
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder, tmp_path, cli):
     """Sway would need more than an hour to decay, but it is at rest by symmetry."""
     deck = oc4_folder / "input" / "oc4.fst"
@@ -635,7 +638,7 @@ def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder,
     assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True] * 4
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_oc4_radiation(oc4, parked):
     """The fit of the embedded case: stable, passive, below one per cent of each significant pair's
     peak.

@@ -97,6 +97,7 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     assert [finding.passed for finding in check_fmu(exported)] == [True] * 5
 
 
+@pytest.mark.slow
 def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
     """Constant horizontal tensions H at a radius R resist yaw with the stiffness Σ H R."""
     exported = fowtio.export_fmu(oc4, tmp_path, case="storm", inputs=[], moorings=False)

@@ -39,7 +39,7 @@ def variances_of(*seas):
     return pytest.approx(np.histogram(omega, EDGES, weights=weights)[0], rel=0.02, abs=1e-4)
 
 
-@pytest.mark.ci_cases("three")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SEAS)
 def test_the_binary_has_the_seas_of_its_load_case(name, oc4_folder, tmp_path):
     first, *others = SEAS[name]

@@ -221,7 +221,7 @@ def test_the_status_falls_in_an_overspeed(rotor, tmp_path):
     assert np.array_equal(status[clear], speed[clear] < limit)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_path):
     """Two inertias on a spring, with the data of NREL/TP-500-38060: 1.7 Hz with flexible blades."""
     model = shared_model(oc4_folder / "oc4_operating.fowt")

@@ -244,7 +244,7 @@ def test_the_reference_result(spring, tmp_path, version):
     assert np.allclose(known["Position"] - 2.0, force * _step_response(known["time"]), rtol=1e-4)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_fmpy_builds_the_source_code_fmu(spring, tmp_path):
     """The sources with their build description are enough for another tool to make the binary."""
     import shutil

@@ -180,7 +180,7 @@ def test_exported_matrices_have_mass_and_aerodynamic_damping(results, oc4):
 
 
 @pytest.mark.parametrize("idling", [False, True])
-@pytest.mark.ci_cases("False")
+@pytest.mark.slow
 def test_the_elastic_turbine(idling):
     """All degrees of freedom of a deck, with its lags in operation, in shear and a yaw error."""
     model = fowtio.build(SPAR.parents[1] / "scorecard/spar_5mw/study.fowt")
@@ -201,6 +201,7 @@ def test_the_elastic_turbine(idling):
         assert (np.abs(gain[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name
 
 
+@pytest.mark.slow
 def test_the_loop_of_a_schedule_opens(controlled):
     schedule = RotorSchedule(rated_power=5.3e6, rated_speed=1.267, loop_frequency=0.15)
     model = replace(
@@ -225,6 +226,7 @@ def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
     assert shear[-1] / shear[0] == pytest.approx(rotor.thrust_pitch / rotor.thrust_wind, rel=0.1)
 
 
+@pytest.mark.slow
 def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
     too_short = ((0.5, 8),)  # to be causal
     monkeypatch.setattr("fowtio_model.state_space.excitation._SHIFTS", too_short)
@@ -246,6 +248,7 @@ def test_dynamic_mooring_lines(oc4_folder):
     assert np.all(gain[152:].max(axis=0) <= gain[:152].max(axis=0))
 
 
+@pytest.mark.slow
 def test_weakly_damped_lines_resonate_between_the_frequencies_of_the_load_case(oc4_folder):
     """In a low sea the drag hardly damps the lines. The RAOs are compared on another, fine grid."""
     model = shared_model(oc4_folder / "oc4_moordyn.fowt")
@@ -265,6 +268,7 @@ def test_weakly_damped_lines_resonate_between_the_frequencies_of_the_load_case(o
         assert (np.abs(gain[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name
 
 
+@pytest.mark.slow
 def test_the_radiation_fit_does_not_damp_slow_modes_in_still_water(oc4_folder):
     """Yaw radiates nothing at 80 s. A constant margin of passivity gives it a ratio of 1e-4."""
     model = shared_model(oc4_folder / "oc4.fowt")
@@ -275,6 +279,7 @@ def test_the_radiation_fit_does_not_damp_slow_modes_in_still_water(oc4_folder):
     assert -nearest.real / np.abs(nearest) == pytest.approx(modes.damping_ratio, rel=0.03, abs=5e-5)
 
 
+@pytest.mark.slow
 def test_a_second_body_and_a_second_heading():
     spring = np.array([[1.0, -1.0], [-1.0, 1.0]])
     matrices = {"mass": np.diag([0, 5e5]), "damping": 1e5 * spring, "stiffness": 2e5 * spring}

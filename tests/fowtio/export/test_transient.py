@@ -9,7 +9,7 @@ import fowtio
 from fowtio.analysis.load_case_points import assemble_model
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_floater_in_a_low_sea_settles_in_the_stated_time(oc4, tmp_path):
     sea = fowtio.SeaState(significant_height=0.3, peak_period=8.0)
     low = fowtio.LoadCase(name="low", wind_speed=0.0, turbulence=None, sea=sea)

@@ -73,7 +73,7 @@ def _with_noise(monkeypatch, factor):
     monkeypatch.setattr(build_tables, "spectral_factor", lambda *a: factor * spectral_factor(*a))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_stated_error_is_that_of_the_binary(storm, tmp_path):
     exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
     (finding,) = (each for each in exported.findings if each.name == "load case")
@@ -100,7 +100,7 @@ def test_a_gross_error_ends_the_export(storm, tmp_path, monkeypatch):
     assert [path.read_text() for path in tmp_path.iterdir()] == ["an earlier export"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_moderate_error_is_a_warning_and_keeps_the_file(storm, tmp_path, monkeypatch):
     _with_noise(monkeypatch, 5.0)
     exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
@@ -109,7 +109,7 @@ def test_a_moderate_error_is_a_warning_and_keeps_the_file(storm, tmp_path, monke
     assert not export_document(exported).passed
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_wrong_state_space_shows_in_the_supplied_waves(storm, tmp_path, monkeypatch):
     """A factor of 1.04 on the response is an error of 4 %, up to that of the fits, 0.5 %."""
     linearise = export.linearise

@@ -470,7 +470,7 @@ def test_nacelle_and_hub_may_have_no_mass(fst):
     assert heave[1] == pytest.approx(heave[0], abs=1e-3)  # [m]; the floater heels a little less
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_floater_without_degrees_of_freedom_is_held(fst):
     for name in ("TwFADOF1", *(f"Ptfm{m}DOF" for m in ("Sg", "Sw", "Hv", "R", "P", "Y"))):
         samples.set_value(fst.parent / "ElastoDyn.dat", name, "False")

@@ -66,7 +66,7 @@ def test_every_sample_finds_its_format_and_gives_a_description(sample_files):
         assert read(path) is not None
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_no_other_format_takes_a_sample(sample_files):
     """All but the general ones, tried last (any OpenFAST-style input file, any netCDF), tell their
     own files only.

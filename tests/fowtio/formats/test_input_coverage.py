@@ -108,7 +108,7 @@ def test_blade_elements_use_what_a_rotor_table_lacks(deck, file, name, value, se
     assert [a.severity for a in alerts if f"{name} = {value} " in a.message] == [severity]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_modes_that_the_study_locks_are_reported(deck):
     fst, switches = deck / "operating.fst", ("FlapDOF1", "FlapDOF2", "EdgeDOF", "DrTrDOF")
     assert not [name for name in switches if name in reported(fst, "info")]
@@ -258,6 +258,7 @@ def test_bundled_studies_give_no_warning():
     assert not {path: text for path in studies if (text := reported(path))}
 
 
+@pytest.mark.slow
 @pytest.mark.reference("decks")
 def test_every_input_of_the_public_decks_has_one_of_three_states(subtests):
     decks = sorted((SHARED / "decks").rglob("*.fst"))

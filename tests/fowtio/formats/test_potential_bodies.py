@@ -76,7 +76,7 @@ def test_additional_loads_need_potential_flow(tmp_path):
 
 
 @pytest.mark.parametrize("count", [1, 2])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_quadratic_damping_acts_at_its_own_point(count):
     """At z = -70 m the spar hardly moves. OpenFAST 5 reduces its surge by 0.3 % above 0.05 Hz.
 

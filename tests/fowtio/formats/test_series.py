@@ -119,7 +119,7 @@ def test_names_that_a_format_cannot_hold(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_csv_in_other_dress_and_damaged(tmp_path):
     """Every cut (12) and 400 flips give an error, or the table with single numbers changed that no
     redundancy shows.

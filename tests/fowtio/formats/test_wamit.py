@@ -301,7 +301,7 @@ def test_a_repeated_element_is_refused(stem):
         read_wamit(stem, **WATER)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_every_truncation_is_noticed(stem):
     text = Path(f"{stem}.3").read_text(encoding="utf-8")
     whole = read_wamit(stem, **WATER)
@@ -342,7 +342,7 @@ def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
     assert noticed > 100
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_flipped_character_of_the_added_mass_is_an_error_or_a_number(stem):
     """Nothing but FormatError comes out; indices and periods cannot change without notice."""
     path = Path(f"{stem}.1")

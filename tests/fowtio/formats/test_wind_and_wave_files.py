@@ -33,7 +33,7 @@ def test_a_field_may_begin_at_sea_level(tmp_path):
     assert (wind.speed, wind.shear) == pytest.approx((16.0, 0.2), abs=1e-3)  # 16-bit numbers
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_simulation_checks_the_wind_at_the_hub_of_the_turbine(tmp_path):
     model = fowtio.build(deck_in_field(tmp_path))
     case = fowtio.LoadCase(
@@ -43,7 +43,7 @@ def test_a_simulation_checks_the_wind_at_the_hub_of_the_turbine(tmp_path):
         fowtio.simulate(model, case, wind=tmp_path / "wind.bts")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_field_that_misses_the_blade_tips_is_reported(tmp_path):
     model = fowtio.build(deck_in_field(tmp_path, spacing=55.0))
     assert "small_wind_field" in {alert.code for alert in fowtio.analyse(model).alerts}

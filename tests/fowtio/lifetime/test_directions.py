@@ -88,7 +88,7 @@ def test_the_current_of_the_deck_turns_with_the_wind(model):
     assert (repeat.wind_heading, repeat.current.sub_surface_heading) == pytest.approx((1.0, 1.0))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_verdict_has_the_largest_offset_of_all_directions(model):
     settings = FatigueSettings(as_is=True)
     study = fowtio.fatigue_study(model, SITE, cases=[RATED], settings=settings)

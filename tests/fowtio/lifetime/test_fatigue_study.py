@@ -74,6 +74,7 @@ def study(case):
     return fatigue_study(case, SITE, cases=table, settings=FatigueSettings(points=12))
 
 
+@pytest.mark.slow
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
     """Two ways through the phases: |L H|^2 S on the frequencies, and L (cross moments) L^T."""
     rows = (
@@ -87,6 +88,7 @@ def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
         assert around[k, :, 0] == pytest.approx(m0, rel=1e-6)  # single precision in the residual
 
 
+@pytest.mark.slow
 def test_the_site_is_compared_with_the_deck(study, case):
     """The deck has its hub at 90 m, 20 m of draft and 200 m of water; the site 119 m and 370 m."""
     assert study.site.to_hub == pytest.approx((90 / SITE.wind_height) ** SITE.shear, rel=1e-4)
@@ -134,6 +136,7 @@ def test_damage_adds_up_over_states_and_grows_with_the_life(study):
     assert (worse.total > study.tower.total).all()
 
 
+@pytest.mark.slow
 def test_dirlik_holds_against_rainflow_on_the_turbine_itself(study):
     # the project's own limit; ten hours of two states scatter by 2 % at m = 5
     errors = spectral_errors(study, hours=2)
@@ -152,6 +155,7 @@ def test_ultimate_loads_are_in_their_order(study):
         assert abs(u.expected[k]) < abs(u.contour[k]) < abs(u.contour_fractile[k])
 
 
+@pytest.mark.slow
 def test_a_heavier_sea_and_a_parked_turbine(case, three):
     k = three.statistics.index("TwrBsMyt")
     # parked: drag, no thrust
@@ -163,6 +167,7 @@ def test_a_heavier_sea_and_a_parked_turbine(case, three):
     assert any("wind loads of the parked turbine" in alert.message for alert in three.alerts)
 
 
+@pytest.mark.slow
 def test_winds_beyond_the_linearisations_are_estimated_with_a_warning(case):
     """25 m/s with an intensity of 12 % has the turbulence of 24 m/s with 12.5 %."""
     cases = [entry(5.0, 1.0, 6.0), entry(25.0, 6.0, 11.0, 0.12), entry(24.0, 6.0, 11.0, 0.125)]
@@ -189,6 +194,7 @@ def test_the_duration_of_a_site_replaces_the_default_only(given, used, severitie
     assert (settings.duration, [alert.severity for alert in alerts]) == (used, severities)
 
 
+@pytest.mark.slow
 def test_extreme_turbulence_shakes_more(case):
     both = load_table(
         read_model(case), [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)], case.settings

@@ -51,6 +51,7 @@ def lifetime(model):
     return fowtio.fatigue_study(model, cases=[RATED, STORM], settings=LIMITS)
 
 
+@pytest.mark.ci_cases("design_cases0")
 @pytest.mark.parametrize("design_cases", [[STORM], [SEVERE], [SEVERE, STORM]])
 @pytest.mark.extended
 def test_no_statistic_exceeds_its_design_extreme(model, design_cases):
@@ -68,7 +69,7 @@ def test_no_statistic_exceeds_its_design_extreme(model, design_cases):
     assert warned == (SEVERE not in design_cases)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_fatigue_load_case_governs_as_if_it_had_the_normal_factor(model, lifetime):
     factored = fowtio.fatigue_study(model, cases=[replace(RATED, safety=1.35), STORM])
     moment = lifetime.design.governing_extremes["TwrBsMyt"]
@@ -105,6 +106,7 @@ def test_a_deck_gets_line_dynamics_and_wave_drift(storm):
     assert not storm.loads.model.physical_changes
 
 
+@pytest.mark.ci_cases("options0-True-still_open0")
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("options", "as_is", "still_open"),

@@ -141,6 +141,7 @@ def test_the_damage_and_the_extremes_belong_to_the_rows_that_cause_them(evaluate
     assert found["limits"]["NcIMUTAxys"]["time"] == pytest.approx(0)
 
 
+@pytest.mark.slow
 def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast(
     evaluated, tmp_path
 ):
@@ -191,6 +192,7 @@ def test_a_zero_among_currents_is_that_of_the_deck_with_a_warning(oc4, tmp_path,
     assert "current" not in [alert.code for alert in table_alerts(oc4.model, cases)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("wind_speed", "count"), [(0.0, 0), (11.0, 1)])
 def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, count):
     source = oc4.model.source
@@ -200,7 +202,7 @@ def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, c
     assert sum("AeroDyn" in text for text in selected.obstacles) == count
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_hand_over_keeps_the_design_basis_and_the_factor_of_a_fatigue_case(oc4, tmp_path):
     deck = oc4.model.source.study.deck.as_posix()
     text = f'--- FOWTIO STUDY FILE ---\nBasis\n"{deck}" Deck\n30 Life\n"E" Detail\n9 HeelLimit\n'
@@ -222,6 +224,7 @@ def test_the_hand_over_keeps_the_design_basis_and_the_factor_of_a_fatigue_case(o
     assert storm.safety == 1.35  # of a normal design situation, as in the verdict
 
 
+@pytest.mark.slow
 def test_a_current_without_a_power_law_is_not_lost_in_the_hand_over(oc4, tmp_path):
     current = fowtio.Current(
         depth_independent=0.4, near_surface=0.3, near_surface_heading=np.pi / 2

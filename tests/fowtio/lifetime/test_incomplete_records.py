@@ -195,7 +195,7 @@ def test_only_one_file_gives_the_hours(tmp_path):
         read_cases([record, record], 100.0)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_storms_beside_a_record_give_the_extremes_and_no_damage(oc4, tmp_path):
     table = tmp_path / "storms.csv"
     table.write_text("Name,WindSpeed,Hs,Tp,Safety\nstorm,0,9,13,1.35\n")

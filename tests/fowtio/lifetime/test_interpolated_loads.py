@@ -83,6 +83,7 @@ def lifetime_del(cases):
     return np.average(dels(cases) ** 4, weights=[case.hours for case in cases]) ** 0.25
 
 
+@pytest.mark.slow
 def test_few_weighted_rows_give_the_del_of_all_within_the_stated_bound():
     """Three standard errors of the scatter alone reach 1 % with about 75 sampled rows."""
     cases = table(2000)
@@ -195,6 +196,7 @@ def test_a_long_table_has_the_dels_and_the_extremes_of_all_its_rows(oc4, monkeyp
     assert "interpolation" in [alert.code for alert in document.alerts]
 
 
+@pytest.mark.slow
 def test_the_weighted_rows_have_the_hours_of_each_wind_bin():
     """The weights are a compromise with the damage."""
     cases = table(3000)

@@ -122,6 +122,7 @@ def test_every_channel_has_a_label_and_is_in_the_manual(study):
     assert channel_label("TwrMz@42.5m") == "Tower torsion at 42.5 m"
 
 
+@pytest.mark.slow
 def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
     states = [replace(study.loads.cases[0], hours=8760)]
     dirlik = replace(linear, settings=replace(linear.settings, del_method="dirlik"))
@@ -236,6 +237,7 @@ def test_a_part_does_not_pass_by_less_than_the_error_of_the_interpolation(study)
     assert [row.result for row in rows] == ["failed", "attention", "passed"]
 
 
+@pytest.mark.slow
 def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
     """With component and diameter given, nothing is assumed."""
     assert study.criteria["Line fatigue life"].doubt == "strength assumed"
@@ -297,6 +299,7 @@ def with_states(study, **changes):
     return replace(study, loads=replace(study.loads, cases=states))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "stated"), [({"hours": 0.5}, "1 h"), ({"turbulence": None}, "none in 2 load cases")]
 )
@@ -363,6 +366,7 @@ def test_unconservative_settings_are_named(oc4_folder, study):
     assert found.criteria["Tower fatigue life"].doubt == "no tower resonance"
 
 
+@pytest.mark.slow
 def test_the_command_names_the_governing_case(oc4_folder, table, tmp_path):
     case = str(oc4_folder / "oc4.fowt")
     arguments = [
@@ -418,6 +422,7 @@ def test_a_turbine_above_cut_out_names_the_line(oc4_folder, tmp_path):
         assemble_study(case, cases=read_load_cases(path))
 
 
+@pytest.mark.slow
 def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     """Its drag in still water over the stiffness of the moorings, which a small offset leaves."""
     path = tmp_path / "cases.csv"

@@ -139,7 +139,7 @@ def test_the_checksums_cover_every_file_that_is_opened(oc4_folder):
     assert of_deck <= {path.resolve() for path in provenance_of(model).log.paths}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_report_has_the_checksums_of_its_tables(cli, oc4_folder, tmp_path):
     files = {"sea.txt": "0.05 0\n0.1 9\n0.2 0\n", "cases.csv": "WindSpeed,Spectrum\n0,sea.txt\n"}
     for name, text in files.items():
@@ -179,7 +179,7 @@ def lifetime(operating):
     return fowtio.fatigue_study(operating, cases=cases)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_table_of_extremes_has_the_design_loads(lifetime):
     rows = fatigue_document(lifetime).data["extreme_table"]
     sections = dict.fromkeys(row["section"] for row in rows)
@@ -198,7 +198,7 @@ def test_the_table_of_extremes_has_the_design_loads(lifetime):
     assert torsion["contemporaneous"]["TwrBsFzt"] == pytest.approx(1.35 * weight, rel=0.02)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_annual_energy_and_coverage(lifetime):
     """The published power curve has 1.19 and 5 MW; turbulence adds a tenth to the first."""
     assert lifetime.annual_energy == pytest.approx(3600e6 * (1.3 * 5000 + 5 * 3000), rel=0.03)
@@ -234,7 +234,7 @@ def test_both_ends_of_a_line_without_friction_have_the_same_peak(oc4_folder):
     assert ends.extreme[1] == pytest.approx(ends.extreme[0], rel=0.02)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_an_unknown_azimuth_has_the_rows_of_its_worst_position(operating):
     parked = fowtio.Parked(yaw_error=np.radians(8))
     storm = fowtio.LoadCase(name="any", wind_speed=42, turbulence=0.11, sea=SEA, parked=parked)
@@ -256,7 +256,7 @@ def test_a_label_alone_analyses_no_dlc():
     assert [row.name for row in rows if row.status != "not analysed"] == ["1.6"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_limit_that_a_fatigue_load_case_exceeds_fails(lifetime):
     _, in_operation, in_storm = lifetime.loads.statistics["PtfmHeel"].expected_maximum
     settings = replace(lifetime.settings, heel_limit=(in_operation + in_storm) / 2)

@@ -56,6 +56,7 @@ def channel(study, name):
     return study.loads.statistics.select([name]).take(0)
 
 
+@pytest.mark.slow
 def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model):
     found = channel(fowtio.fatigue_study(model, cases=[WAVES]), "T[2]")
     design = (1.2 * found.mean + 2.0 * found.extreme).item()
@@ -127,6 +128,7 @@ def test_an_option_replaces_only_its_own_values_of_the_study(model):
     assert "corrosion" not in first_line(mooring="spiral_strand_wire").source
 
 
+@pytest.mark.slow
 def test_turbulence_as_a_fraction_allows_no_pass(model):
     misread = fowtio.fatigue_study(model, cases=[replace(SEVERE, turbulence=0.0014, hours=0.0)])
     assert misread.criteria["Line tension"].doubt == "no turbulence"
@@ -160,6 +162,7 @@ def test_chain_on_the_seabed_does_not_lift_its_anchor(study):
     assert leeward.horizontal == pytest.approx(1.3 * found.mean + 1.75 * found.extreme)
 
 
+@pytest.mark.slow
 def test_taut_legs_lift_their_anchors_along_their_chord(taut_study):
     """The weight of the chains makes the leg 1 to 3° flatter at the anchor."""
     anchors, chord = taut_study.moorings.anchors, np.arctan2(586.0, 1100.7 - 40.868)
@@ -169,6 +172,7 @@ def test_taut_legs_lift_their_anchors_along_their_chord(taut_study):
     assert taut_study.criteria["Rope length on the seabed"].result == "passed"
 
 
+@pytest.mark.slow
 def test_a_slack_rope_on_the_seabed_fails(taut):
     slack = taut.scaled("mooring.length", np.tile([1.0, 1.06, 1.0], 3))
     slack = replace(slack, mooring=replace(slack.mooring, dynamics=None))
@@ -178,6 +182,7 @@ def test_a_slack_rope_on_the_seabed_fails(taut):
     assert (row.result, row.value > 0, found.verdict.result) == ("failed", True, "failed")
 
 
+@pytest.mark.slow
 def test_damage_on_a_t_n_curve_is_that_of_the_del(taut_study):
     """The DEL at 1 Hz has the exponent 4, as this curve."""
     rope = next(each for each in taut_study.lines if each.line.name == "5")
@@ -187,6 +192,7 @@ def test_damage_on_a_t_n_curve_is_that_of_the_del(taut_study):
         assert rope.damage.total[end] == pytest.approx(damage, rel=1e-6)
 
 
+@pytest.mark.slow
 def test_damage_is_continuous_along_a_leg(taut_study):
     """Ends and elements are computed in different ways; 2 % in the range is 8 % in the damage."""
     for each in taut_study.lines[3:6]:

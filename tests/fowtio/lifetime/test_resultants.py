@@ -57,6 +57,7 @@ def loads(results):
     )
 
 
+@pytest.mark.slow
 def test_headlines_have_the_symmetry_of_the_floater(loads, results):
     """2 %: the panels and drag elements of OC4 are not exactly symmetric under 120 degrees."""
     vectors = [loads.statistics.index(name) for name in COMPONENTS]
@@ -69,6 +70,7 @@ def test_headlines_have_the_symmetry_of_the_floater(loads, results):
         np.testing.assert_allclose(values[1:], [values[0]] * 2, rtol=0.02)
 
 
+@pytest.mark.slow
 def test_five_directions_give_the_maximum_of_all(results):
     """Against 360 projections, each with its own skewness and kurtosis; without harmonics."""
     item, angles = results[1], np.radians(np.arange(360))
@@ -83,6 +85,7 @@ def test_five_directions_give_the_maximum_of_all(results):
         assert found.maximum[found.index(name)] == pytest.approx(expected, rel=2e-4)  # 1 - cos 1°
 
 
+@pytest.mark.slow
 def test_the_peaks_of_the_rotors_records_are_those_of_the_worst_direction(results):
     """Against 72 projections, each with its own peaks in the records."""
     item, angles = results[1], np.radians(np.arange(0, 360, 5))
@@ -97,6 +100,7 @@ def test_the_peaks_of_the_rotors_records_are_those_of_the_worst_direction(result
         assert found[name].expected_maximum == pytest.approx(expected, rel=5e-3)
 
 
+@pytest.mark.slow
 def test_a_vector_with_one_component_is_that_component(results):
     item = results[1]
     found = statistics(item.point.outputs.select(["PtfmSway"]), item.response, 3600.0)
@@ -104,6 +108,7 @@ def test_a_vector_with_one_component_is_that_component(results):
     assert found.maximum[1] == pytest.approx(abs(found.largest[0]), rel=1e-5)  # float32
 
 
+@pytest.mark.slow
 def test_damage_accumulates_at_fixed_points_of_the_section(loads):
     """Equal uniaxial loads 120 degrees apart: the mean of cos⁴ is 3/8 at every point."""
     angles, k = np.radians([10, 130, 250]), loads.statistics.index("TwrBsMyt")
@@ -117,6 +122,7 @@ def test_damage_accumulates_at_fixed_points_of_the_section(loads):
     assert found == pytest.approx((3 / 8) ** 0.25 * loads.statistics.equivalent_range[0, k])
 
 
+@pytest.mark.slow
 def test_a_diagonal_offset_raises_the_alert(loads, results):
     """The limit, a quarter of the depth, is 10 % above both surge and sway."""
     item, model = results[1], loads.model
@@ -126,6 +132,7 @@ def test_a_diagonal_offset_raises_the_alert(loads, results):
     assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}
 
 
+@pytest.mark.slow
 def test_harmonics_reach_resultants_and_lifetime_loads(results, loads):
     """A 3P moment along 30 degrees that is much larger than the random one."""
     item, size, speed = results[1], 1e12, 1.2

@@ -114,6 +114,7 @@ def test_chosen_speeds_and_other_heights():
     assert higher[0]["max_hs"] < plain[0]["max_hs"]  # the same hub wind is less wind at 10 m
 
 
+@pytest.mark.slow
 def test_a_record_is_fitted_reported_and_kept(record, tmp_path):
     out = tmp_path / "out"
     result = run(
@@ -148,6 +149,7 @@ def test_a_record_is_fitted_reported_and_kept(record, tmp_path):
     assert "src=" not in text  # nothing outside the file
 
 
+@pytest.mark.slow
 def test_least_squares_agree_with_likelihood_on_good_data(record):
     heights = []
     for method in ("likelihood", "least_squares"):
@@ -161,6 +163,7 @@ def test_least_squares_agree_with_likelihood_on_good_data(record):
     assert heights[1] == pytest.approx(heights[0], rel=0.05)
 
 
+@pytest.mark.slow
 def test_a_bad_record_is_counted_and_never_used(record, tmp_path):
     """Doubtful values are counted and left out of the fit."""
     frame = pd.read_csv(record)
@@ -193,6 +196,7 @@ def test_a_bad_record_is_counted_and_never_used(record, tmp_path):
     assert not document["record"]["clean"]
 
 
+@pytest.mark.slow
 def test_knots_are_converted_not_mixed_up(record, tmp_path):
     frame = pd.read_csv(record)
     frame["wind speed (kn)"] = frame.pop("wind speed (m/s)") / 0.514444
@@ -268,6 +272,7 @@ def test_the_designs_of_a_cost_file_have_the_published_ranking(name, cheapest, d
         assert design.total == pytest.approx(sum(item.cost for item in design.items))
 
 
+@pytest.mark.slow
 def test_prices_of_a_cost_file_are_inputs_and_its_problems_are_reported(tmp_path):
     source = shipped_files(".cost")["tuscany"].read_text()
     path = tmp_path / "dear.cost"

@@ -122,6 +122,7 @@ def test_a_row_that_fails_leaves_the_others_of_its_batch(model, stored, monkeypa
         load_table(model, CASES[:1], SETTINGS)
 
 
+@pytest.mark.slow
 def test_the_command_reports_a_failed_row_with_its_probability(oc4_folder, tmp_path):
     path, out = tmp_path / "cases.csv", tmp_path / "out"
     path.write_text("Name,U,Hs,Tp,Probability [%]\nfine,0,2,9,98\nfeet,0,50,14,2\n")

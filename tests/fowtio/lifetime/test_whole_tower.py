@@ -56,7 +56,7 @@ def stepped(oc4_folder):
     return fowtio.fatigue_study(model, cases=CASES)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_thin_side_of_a_step_governs(stepped):
     station = stepped.weakest_station
     assert stepped.criteria["Tower fatigue life"].where == "above the step at 48.8 m"
@@ -65,7 +65,7 @@ def test_the_thin_side_of_a_step_governs(stepped):
     assert all(row.where for row in stepped.criteria.values() if row.value is not None)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_stress_is_that_of_the_section_s_own_channels(stepped):
     """The 3 % are the error of interpolating the moment over the height."""
     severe = stepped.loads.statistics.take(2)
@@ -79,7 +79,7 @@ def test_the_stress_is_that_of_the_section_s_own_channels(stepped):
     assert row.limit == pytest.approx(355e6 / 1.1, rel=0.03)  # the wall lies at a limit of EN 10025
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_stress_ranges_are_those_of_the_section_s_own_channels(stepped):
     """Curve B1 has the slope 4 of the channels' DELs. The 2 % are those of the interpolation."""
     stations = tower_stations(stepped.loads, replace(stepped.settings, detail="B1"))
@@ -91,7 +91,7 @@ def test_the_stress_ranges_are_those_of_the_section_s_own_channels(stepped):
 
 
 @pytest.mark.parametrize(("margin", "result"), [(1.01, PASSED), (0.99, FAILED)])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_stress_is_judged_against_the_given_strength(stepped, margin, result):
     settings = replace(stepped.settings, tower_strength=margin * stepped.weakest_station.stress)
     stations = tower_stations(stepped.loads, settings)
@@ -100,7 +100,7 @@ def test_the_stress_is_judged_against_the_given_strength(stepped, margin, result
     assert replace(row, doubt="").result == result  # the study has no controller
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_tower_that_is_known_at_its_base_only_cannot_pass(stepped):
     lenient = replace(stepped.settings, design_factor=1e-3)
     found = replace(stepped, stations=stepped.stations[:1], settings=lenient)
@@ -109,7 +109,7 @@ def test_a_tower_that_is_known_at_its_base_only_cannot_pass(stepped):
 
 
 @pytest.mark.parametrize(("quantity", "factor"), [("mass_density", 3.0), ("stiffness_ss", 0.5)])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_tower_that_is_no_steel_tube_cannot_pass(stepped, quantity, factor):
     model = stepped.loads.model
     tower = replace(model.tower, **{quantity: factor * getattr(model.tower, quantity)})
@@ -118,7 +118,7 @@ def test_a_tower_that_is_no_steel_tube_cannot_pass(stepped, quantity, factor):
     assert found.criteria["Tower stress"].doubt == "not a steel tube"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_given_base_sets_the_material_of_all_stations(stepped):
     """A base with half the wall has the same mass only if the material is twice as dense."""
     tower = stepped.loads.model.tower
@@ -126,7 +126,7 @@ def test_a_given_base_sets_the_material_of_all_stations(stepped):
     assert (top.diameter, top.thickness) == pytest.approx((6.0, 0.008), rel=0.005)  # thin walls
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_wide_gaps_between_stations_are_filled(stepped):
     stations = evaluated_stations(stepped.loads.model.tower)
     assert set(stepped.loads.model.tower.station) <= set(stations)
@@ -142,7 +142,7 @@ def test_the_interpolation_is_exact_for_a_uniform_load():
 
 
 @pytest.mark.parametrize("rows", [[0], [0, 1], [1, 2]])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_markov_matrices_give_the_stated_dels(stepped, rows):
     loads = stepped.loads.take(lambda load_case: CASES.index(load_case) in rows)
     found = replace(stepped, loads=loads)
@@ -244,7 +244,7 @@ def test_the_manual_states_the_defaults_of_the_design_basis():
             assert value.kind.read(value.help.partition("DEFAULT: ")[2], None) == default
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_an_option_replaces_the_design_basis_even_by_a_default(cli, oc4_folder, tmp_path):
     study = study_with("30 Life\n10 TowerDFF\n7 MooringDFF", oc4_folder, tmp_path)
     table = tmp_path / "cases.csv"
@@ -255,7 +255,7 @@ def test_an_option_replaces_the_design_basis_even_by_a_default(cli, oc4_folder, 
     assert (found["design_basis"]["years"], found["design_basis"]["design_factor"]) == (30, 3)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_workbook_gives_its_dels_from_its_own_cycles(cli, oc4_folder, tmp_path):
     table = tmp_path / "cases.csv"
     table.write_text("WindSpeed,Turbulence,Hs,Tp,Hours\n9,B,1.5,9,5766\n11,B,2.5,9,3000\n")
@@ -273,7 +273,7 @@ def test_the_workbook_gives_its_dels_from_its_own_cycles(cli, oc4_folder, tmp_pa
     assert (damage / 6.312e8) ** 0.25 == pytest.approx(stated, rel=1e-3)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_moments_along_the_tower_are_those_of_openfast():
     """The limit is half the scorecard's 10 %, because waves and wind are the same."""
     errors = tower_sections.simulate_against_openfast()

@@ -93,7 +93,7 @@ def written(tmp_path_factory):
     return folder, *write_runs(case, folder, plan)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_short_records_are_announced_before_the_runs(tmp_path):
     notes = []
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
@@ -105,7 +105,7 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
     assert "s in total are too short" in notes[0]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_cut_off_keeps_the_variance_of_a_short_sea(tmp_path):
     study = load(case_folder("oc4_deepcwind") / "oc4.fowt")
     storm = next(case for case in study.cases if case.name == "storm")
@@ -199,7 +199,7 @@ def test_a_run_has_the_rotor_modes_and_the_wind_grid_of_the_study(tmp_path):
     assert [wind.integer("NumGrid_Y"), wind.integer("NumGrid_Z")] == [9, 9]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
     """The nacelle turns away by the yaw error: a wind from the tower's side is 180 deg at most for
     OpenFAST.
@@ -228,7 +228,7 @@ def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
     assert (deck.number("RotSpeed"), deck.flag("GenDOF")) == (0, True)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     folder, case, _ = written
     (record := folder / "storm_s1.outb").write_bytes(b"an hour")

@@ -128,7 +128,7 @@ def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_pa
 
 
 @needs_openfast
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("system", ["whole", pytest.param("turbine", marks=pytest.mark.slow)])
 def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system):
     deck = deck.with_name("operating.fst")

@@ -94,7 +94,7 @@ def test_all_bad_files_are_reported_at_once(cli, oc4_folder, tmp_path):
     assert not (tmp_path / "out").exists()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_modes_draws_the_diagram(cli, oc4_folder, tmp_path):
     done = cli(
         "modes", oc4_folder / "oc4.fowt", "--wind-speeds", "0,8:14:6", "-o", tmp_path, "--images"

@@ -37,6 +37,7 @@ def test_input_of_an_idling_rotor_in_sheared_wind(tmp_path):
     assert servo.number("PitNeut(2)") == structure.number("BlPitch(2)") == 90
 
 
+@pytest.mark.slow
 def test_a_record_is_not_reused_for_a_wider_wind_field(tmp_path):
     study = case_folder("scorecard/semi_5mw") / "study.fowt"
     record(tmp_path, write_storm(study, tmp_path, clearance=20)).touch()
@@ -45,6 +46,7 @@ def test_a_record_is_not_reused_for_a_wider_wind_field(tmp_path):
         write_storm(study, tmp_path, clearance=30)
 
 
+@pytest.mark.slow
 def test_a_record_is_not_reused_after_a_change_of_aerodyn(tmp_path):
     for name in ("scorecard", "oc4_deepcwind/input"):
         shutil.copytree(case_folder(name), tmp_path / name)

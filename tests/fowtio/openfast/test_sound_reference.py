@@ -68,6 +68,7 @@ def test_a_parked_rotor_keeps_its_aerofoils_except_in_the_stored_references(nrel
     assert (main.number("DT_Out"), aerodyn.integer("DBEMT_Mod")) == (0.25, 2)
 
 
+@pytest.mark.ci_cases("0-600-2.0")
 @pytest.mark.reference("decks")
 @pytest.mark.parametrize(
     ("heading", "duration", "spreading"),
@@ -83,7 +84,7 @@ def test_the_grid_resolves_the_waves_at_the_tower_frequency(tmp_path, heading, d
         assert max(cells(read_input(tmp_path / run.name / "SeaSt.dat")) * along) < 14.6 / 4
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_long_oblique_sea_keeps_the_resolution_of_the_deck_in_several_seeds(oc4_folder, tmp_path):
     """The deck has cells of 5 m along x, 12 layers and a wave step of 0.1 s."""
     study = in_oblique_sea(oc4_folder / "input" / "oc4.fst", 45)
@@ -97,7 +98,7 @@ def test_a_long_oblique_sea_keeps_the_resolution_of_the_deck_in_several_seeds(oc
         assert 25 * 25 * 12 * sea.number("WaveTMax") / 0.1 < 1e8
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_printed_table_names_all_seeds_of_a_split_run(oc4_folder, tmp_path):
     path = tmp_path / "s.fowt"
     text = f'--- FOWTIO STUDY FILE ---\nSea\n"{oc4_folder}/input/oc4.fst" Deck\n'

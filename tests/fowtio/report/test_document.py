@@ -215,7 +215,7 @@ def test_presentation(passed, status, monkeypatch):
 
 
 @needs_chromium
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_pdf_is_printed_and_a_later_report_removes_it(tmp_path):
     document = replace(DOCUMENT, cover=replace(DOCUMENT.cover, one_page=True))
     written = write_document(document, tmp_path, figures=False, pdf=True)

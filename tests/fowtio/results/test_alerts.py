@@ -208,6 +208,7 @@ def test_a_motion_that_stays_small_withholds_no_statistics(trial, damping_ratio,
     assert has_errors(alerts) == (severity == "error")
 
 
+@pytest.mark.slow
 def test_no_message_prints_infinity(oc4_folder):
     adrift = replace(fowtio.build(oc4_folder / "oc4.fowt"), mooring=None)
     alerts = fowtio.analyse(adrift, adrift.cases[:1]).alerts

@@ -59,6 +59,7 @@ def marks(results):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", ["Text {k} on PtfmHeave: 'mild'.", "{fewer} %", "{letters}"])
 def test_other_sentences_give_the_same_order_groups_and_marks(results, text):
     reworded = tuple(
@@ -76,12 +77,14 @@ def test_other_sentences_give_the_same_order_groups_and_marks(results, text):
     assert any(cell.startswith("T[") for _, cell in marks(results))
 
 
+@pytest.mark.slow
 def test_the_likeliest_slack_line_stands_for_the_others(results):
     slack = [alert for alert in results.alerts if alert.code == "slack_line"]
     (shown,) = by_cause(slack)
     assert min(alert.size for alert in slack) < 0.5 < 0.99 < shown.size
 
 
+@pytest.mark.slow
 def test_all_outputs_have_every_warning(results, tmp_path, monkeypatch):
     monkeypatch.setattr(variations, "HEADINGS", ())  # each would be solved with every sea
     fowtio.write_results(results, tmp_path, figures=False)

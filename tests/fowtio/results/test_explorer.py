@@ -70,6 +70,7 @@ def test_random_slider_positions(page, results):
         )
 
 
+@pytest.mark.slow
 def test_the_load_case_and_its_spectra(page, results):
     """The 11-bit sixth root has an error of 1 % at the lower end of the five plotted decades."""
     assert_shown(page.statistics(0), results)
@@ -97,6 +98,7 @@ def test_the_seas_of_the_sliders_are_combined_with_every_heading(oc4):
     assert len(group) == len(seas) * len(headings)
 
 
+@pytest.mark.slow
 def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch):
     """The second design is changed in Python and has no files. There is no turbine at 60 m/s."""
     monkeypatch.setattr("fowtio.results.collect.Keep.max_cases", 2)
@@ -111,6 +113,7 @@ def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch)
         assert "speed 60" in page.value(f"DATA.designs[{design}].points[0].omitted[0]")
 
 
+@pytest.mark.slow
 def test_the_page_stands_alone(page):
     """Nothing is loaded from elsewhere; texts of the study cannot become markup."""
     assert not re.search(r"(src|href)=|https?://(?!www\.w3\.org)|@import|fetch\(", page.text)
@@ -141,7 +144,7 @@ def test_the_page_opens_on_a_load_case_with_variations(oc4):
     assert len(opening) > 1
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_page_has_every_warning_of_the_report(oc4_folder, tmp_path):
     results = fowtio.run_study(oc4_folder / "oc4.fowt")
     warnings = {a.code: a.message for a in results.alerts if a.severity == "warning"}

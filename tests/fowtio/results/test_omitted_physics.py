@@ -18,7 +18,7 @@ from fowtio_model.loads.resultants import OFFSET
 from validation.tools.third_party import SHARED
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_storm_is_marked_until_the_advised_lines_are_added(oc4_folder, tmp_path):
     def run(height, lines=()):
         text = [f'--- FOWTIO STUDY FILE ---\nStorm\n"{oc4_folder}/input/oc4.fst" Deck', *lines]
@@ -45,7 +45,7 @@ def test_a_storm_is_marked_until_the_advised_lines_are_added(oc4_folder, tmp_pat
         assert full == pytest.approx(advised[0].largest[channel], rel=5e-3)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
     oc4, tmp_path, monkeypatch
 ):
@@ -89,7 +89,7 @@ def test_both_values_reach_every_output_and_analyse_waits_for_the_question(
     assert results.to_xarray().attrs["alerts"] == saved.data.attrs["alerts"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rows", "governing"),
     [
@@ -121,7 +121,7 @@ def run_seas(oc4_folder, tmp_path):
     return run
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_card_names_the_load_cases_that_may_have_a_higher_maximum(run_seas):
     """The current has the largest quasi-static tension, and the flood has no valid result."""
     results = run_seas("storm jonswap 10 14 0\ncurrent jonswap 1 8 1.4\nflood jonswap 60 17 0\n")

@@ -155,7 +155,7 @@ def click(browser, selector):
 
 
 @pytest.mark.parametrize(("channel", "unit"), [("PtfmHeave", "m"), ("TwrBsMyt", "(MN m)")])
-@pytest.mark.ci_cases("PtfmHeave-m")
+@pytest.mark.slow
 def test_the_explorer_reads_the_results_under_the_pointer(browser, report, results, channel, unit):
     """The page's storage adds up to 1.2 % to the rounding."""
     result = results[0]
@@ -186,6 +186,7 @@ def test_the_explorer_reads_the_results_under_the_pointer(browser, report, resul
     assert browser.texts(".reading") == ["", ""]
 
 
+@pytest.mark.slow
 def test_a_tooltip_has_the_raos_of_all_load_cases(browser, report, results):
     browser.open(report)
     for across in np.linspace(0.25, 0.9, 8):
@@ -202,6 +203,7 @@ def test_a_tooltip_has_the_raos_of_all_load_cases(browser, report, results):
             assert near.min() - slack < value < near.max() + slack
 
 
+@pytest.mark.slow
 def test_the_arrow_keys_stop_on_the_peak_of_an_rao(browser, report, results):
     browser.open(report, "?case=operating")
     browser.point(HEAVE, 0.4)
@@ -216,6 +218,7 @@ def test_the_arrow_keys_stop_on_the_peak_of_an_rao(browser, report, results):
     assert max(read) == pytest.approx((rao[peak], periods[peak]), rel=THREE_DIGITS)
 
 
+@pytest.mark.slow
 def test_a_validation_opens_with_its_worst_channel_and_gives_the_reference(
     browser, validation, oc4_validation
 ):
@@ -244,6 +247,7 @@ def test_a_validation_opens_with_its_worst_channel_and_gives_the_reference(
 # --- modes ----------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("speed", [0, 24])
 def test_a_mode_has_one_name(browser, flexible, flexible_report, linearised, campbell, speed):
     """The pages of a model and of its files differ in the added mass and in the controller."""
@@ -285,6 +289,7 @@ def test_a_mode_has_one_name(browser, flexible, flexible_report, linearised, cam
     )
 
 
+@pytest.mark.slow
 def test_every_mode_moves_and_stays_chosen_in_another_load_case(browser, flexible, flexible_report):
     browser.open(flexible_report.with_name(EXPLORER), "#case=U0")
     picture = (
@@ -325,7 +330,7 @@ def test_the_campbell_diagram_zooms_and_keeps_its_names(browser, campbell):
         (BODE, "s", "Period [s]"),
     ],
 )
-@pytest.mark.ci_cases("#rao_period-Hz-Frequency [Hz]")
+@pytest.mark.slow
 def test_another_axis_ascends_and_has_the_same_raos(browser, report, results, figure, unit, label):
     browser.open(report, "?case=operating")
     browser.choose(f"{figure} .tools select", unit)
@@ -343,6 +348,7 @@ def test_another_axis_ascends_and_has_the_same_raos(browser, report, results, fi
     assert value == pytest.approx(exact, rel=2 * THREE_DIGITS)
 
 
+@pytest.mark.slow
 def test_the_chosen_load_case_holds_everywhere(browser, report):
     def mentioned():
         text = " ".join(browser.texts("main :is(h2, td:first-child, .legend span)"))
@@ -370,6 +376,7 @@ def test_the_chosen_load_case_holds_everywhere(browser, report):
     assert mentioned() == ["operating", "storm"]
 
 
+@pytest.mark.slow
 def test_a_legend_switches_a_curve(browser, report):
     browser.open(report)
     for count in (1, 2):
@@ -377,6 +384,7 @@ def test_a_legend_switches_a_curve(browser, report):
         assert len(browser.texts(f"{HEAVE} path[data-key]")) == count
 
 
+@pytest.mark.slow
 def test_a_zoomed_figure_is_printed_whole(browser, report):
     browser.open(report)
     drawn = f'one("{HEAVE} path[data-key]").getAttribute("d")'
@@ -389,6 +397,7 @@ def test_a_zoomed_figure_is_printed_whole(browser, report):
     assert browser.value(f"[printed, {drawn}]") == [whole, zoomed]
 
 
+@pytest.mark.slow
 def test_an_enlarged_plot_keeps_the_focus(browser, report):
     browser.open(report)
     width = f'one("{HEAVE}").getBoundingClientRect().width'
@@ -402,6 +411,7 @@ def test_an_enlarged_plot_keeps_the_focus(browser, report):
     assert browser.value(width) == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["report.html", EXPLORER])
 def test_only_a_page_that_was_reached_from_an_index_links_to_it(browser, report, name):
     links = 'shown("#index a, a#index").map((link) => link.href)'
@@ -414,6 +424,7 @@ def test_only_a_page_that_was_reached_from_an_index_links_to_it(browser, report,
 # --- controls of the explorer ---------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_the_sliders_of_the_sea_combine(browser, sliders, oc4):
     sea = fowtio.SeaState(significant_height=4.0, peak_period=12.0, gamma=1.0, heading=np.pi / 2)
     case = replace(oc4.named_case("operating"), sea=sea)
@@ -444,6 +455,7 @@ def test_the_sliders_of_the_sea_combine(browser, sliders, oc4):
     assert heave() == varied != own
 
 
+@pytest.mark.slow
 def test_a_slider_moves_others_only_on_request(browser, sliders):
     browser.open(sliders, "#height=4")
     values = browser.texts("output")
@@ -468,6 +480,7 @@ def test_a_page_fits_every_width(browser, request, name):
         assert len(browser.texts("td")) == cells
 
 
+@pytest.mark.slow
 def test_the_explorer_has_its_plots_before_the_end_of_its_table(browser, sliders):
     browser.open(sliders)
     for width in WIDTHS:
@@ -476,6 +489,7 @@ def test_the_explorer_has_its_plots_before_the_end_of_its_table(browser, sliders
         assert plots <= table
 
 
+@pytest.mark.slow
 def test_an_enlarged_plot_is_whole_on_a_telephone(browser, report):
     browser.open(report, width=390)
     click(browser, HEAVE)
@@ -486,6 +500,7 @@ def test_an_enlarged_plot_is_whole_on_a_telephone(browser, report):
     assert 370 - 15 < right <= 390  # a scroll bar can take 15 pixels
 
 
+@pytest.mark.slow
 def test_a_wide_plot_can_be_swiped_when_it_is_enlarged(browser, campbell):
     browser.open(campbell, width=390)
     click(browser, "#resonances .panel")

@@ -25,6 +25,7 @@ def assert_same(found, expected):
     )
 
 
+@pytest.mark.ci_cases("oc4_drift.fowt")
 @pytest.mark.parametrize("study", ["demo.fowt", "oc4_files.fowt", "oc4_drift.fowt"])
 def test_results_survive_a_pickle(study):
     model = shared_model(ROOT / "validation/oc4_deepcwind" / study)
@@ -34,6 +35,7 @@ def test_results_survive_a_pickle(study):
     assert_same(pickle.loads(pickle.dumps(results)), results)
 
 
+@pytest.mark.slow
 def test_a_new_process_analyses_a_changed_model():
     model = fowtio.build(ROOT / "validation/oc4_deepcwind/input/oc4.fst")
     changed = model.with_value("mooring.length", 840.0)

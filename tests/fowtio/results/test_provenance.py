@@ -91,7 +91,7 @@ def test_a_moved_folder_repeats_run_without_the_original_files(study, tmp_path, 
     assert first[1:] == second[1:]  # only the study had an absolute path
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_moved_folder_repeats_loads_with_its_table_and_options(study, tmp_path, cli, monkeypatch):
     table = tmp_path / "original" / "cases.xlsx"
     book = openpyxl.Workbook()
@@ -109,7 +109,7 @@ def test_a_moved_folder_repeats_loads_with_its_table_and_options(study, tmp_path
     assert fowtio.load("handover.fowt").deck.resolve().is_relative_to(Path.cwd() / "used_inputs")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_notes_show_no_absolute_path_and_a_deck_without_blades_is_copied(study, tmp_path, cli):
     deck = study.parents[1] / "the deck"
     last = read_input(deck / "ElastoDyn_Tower.dat").number("TwFAM2Sh(6)")
@@ -139,7 +139,7 @@ def test_a_second_report_in_the_folder_keeps_the_study_of_the_first(study, tmp_p
     assert [fowtio.load(path.replace(study)).cases[0].wave_height for path in copies] == [3, 4]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_run_into_its_own_folder_keeps_the_copies_that_it_reads(study, tmp_path):
     out = tmp_path / "out"
     fowtio.write_results(fowtio.run_study(study), out, figures=False, with_inputs=True)
@@ -149,7 +149,7 @@ def test_a_run_into_its_own_folder_keeps_the_copies_that_it_reads(study, tmp_pat
     assert all(path.exists() for path in copies)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_results_of_one_study_name_nothing_of_another(study, tmp_path, cli):
     other = shutil.copy(study, study.with_name("secret.fowt"))
     assert cli("run", study, other, "--no-figures", "-o", tmp_path / "out").code == 0
@@ -169,7 +169,7 @@ def test_a_private_file_that_a_deck_names_is_not_copied(study, tmp_path, caplog)
     assert not any(b"password" in path.read_bytes() for path in copies)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_an_fmu_names_its_files_and_changes(study, tmp_path):
     model = fowtio.build(study).scaled("NacMass", 1.25)
     fowtio.export_fmu(model, tmp_path / "a.fmu", check=False)

@@ -74,7 +74,7 @@ def test_stored_results_give_their_workbook_again_and_lose_no_file(folder):
     assert fowtio.load_results(folder).variants["heavy"]["storm"].psd.size
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_solved_and_loaded_results_give_the_same_tables_and_curves(oc4_results, tmp_path):
     solved, loaded = tmp_path / "solved", tmp_path / "loaded"
     fowtio.write_results(oc4_results, solved, figures=False)

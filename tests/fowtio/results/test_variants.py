@@ -52,7 +52,7 @@ def test_a_variant_equals_the_same_edit_of_the_deck(study):
     assert not np.allclose(results.to_pandas()[columns], expected[columns], rtol=0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_command_compares_and_writes_variants_and_survives_one_that_sinks(study, cli, tmp_path):
     rows = '"=a/b" UnstrLen "830 835.35 835.35" -\nsunk PtfmMass - 3'
     done = cli("run", study("variants", rows), "--json", "-o", tmp_path / "out")
@@ -167,7 +167,7 @@ def test_on_an_elastic_hull_the_platform_stands_at_the_tower_base(oc4_folder, tm
     np.testing.assert_allclose(actual["frequency"], expected["frequency"], rtol=1e-5)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_five_sensitivities_are_those_of_edited_decks(study):
     edits = {
         "PtfmMass": {"ElastoDyn_Operation.dat": {"PtfmMass": f"{1.01 * 1.3473e7}"}},
@@ -204,7 +204,7 @@ def test_the_command_gives_the_table_of_python(study, cli, tmp_path):
     assert 'id="sensitivities"' in (tmp_path / "out" / "report.html").read_text()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_six_variants_in_a_regular_wave_are_shown_whole_and_exported_by_name(study, cli, tmp_path):
     rows = "\n".join(f"heavy{k} NacMass - 1.0{k}" for k in range(1, 7))
     path = study("six", rows)

@@ -561,6 +561,7 @@ def test_load_cases_share_a_number_and_need_no_script(page, loads):
     assert re.findall(r'<section id="[^"]*" data-case="(.*?)">', page) == names
 
 
+@pytest.mark.slow
 def test_first_page_names_the_commission(oc4, loads, tmp_path):
     """Client, revision and logo of the study file are in the report."""
     logo = tmp_path / "logo.png"

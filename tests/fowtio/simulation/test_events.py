@@ -66,7 +66,7 @@ def test_five_amplitudes_of_further_decays(floater, dof, offset, tolerance):
     assert simulated == pytest.approx(expected, rel=tolerance)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_tension_leg_platform_is_released_from_its_set_down():
     model = fowtio.build(events.VALIDATION / "mit_tlp/input/tlp.fst")
     series = fowtio.simulate(model, event=Release(surge=5.0))
@@ -99,10 +99,9 @@ def test_a_large_release_does_not_depend_on_the_duration(operating):
     assert short == pytest.approx(long[: len(short)], abs=0.02)  # the iteration leaves 0.3 %
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("event", events.IN_WIND, ids=lambda event: event.name)
 @pytest.mark.parametrize("floater", FLOATERS)
-@pytest.mark.ci_cases("oc4-gust")
 def test_ranges_of_the_operating_turbine(floater, event):
     series, _ = events.in_wind(floater, event)
     assert_follows_record(series, f"{floater}_{event.name}", events.CHANNELS)
@@ -120,9 +119,8 @@ def test_a_gust_from_a_wind_file_replaces_the_wind_of_the_load_case(tmp_path):
         assert np.ptp(series.channel(name)) == pytest.approx(expected, rel=REQUIRED), name
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("event", [Release(heave=2.0), OperatingGust(5.0), Shutdown(0.1)])
-@pytest.mark.ci_cases("event1")
 def test_an_event_has_the_waves_of_a_named_load_case(operating, event):
     series = fowtio.simulate(operating, "waves", event=event, duration=400.0)
     # About 50 waves give the significant height with a standard error of 8 %.

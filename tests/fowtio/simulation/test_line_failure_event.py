@@ -22,7 +22,7 @@ def test_a_wrong_line_or_time_is_refused(values):
         LineFailure(*values)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_command_reports_the_peaks_of_openfast(cli, tmp_path):
     options = "--case", "calm", "--duration", 120, "--no-figures", "--json", "-o", tmp_path
     report = json.loads(cli("simulate", SEMI, "--fail-line", "3@20", *options).out)

@@ -38,7 +38,7 @@ def assert_nearly_linear(model, case, monkeypatch):
         assert 0 < (nonlinear[name] - linear[name]).std() < 0.1 * linear[name].std(), name
 
 
-@pytest.mark.ci_cases("None", "parked2")
+@pytest.mark.ci_cases("parked2")
 @pytest.mark.parametrize("parked", [None, Parked(azimuth=0.4), Parked(idling=True)])
 def test_small_inputs_give_the_linear_response(model, monkeypatch, parked):
     assert_nearly_linear(model, replace(GENTLE, parked=parked), monkeypatch)
@@ -50,11 +50,13 @@ def test_small_inputs_give_the_linear_response_on_an_elastic_hull(oc4_folder, mo
     assert_nearly_linear(hull, GENTLE, monkeypatch)
 
 
+@pytest.mark.slow
 def test_small_inputs_give_the_linear_response_of_rigid_blades(model, monkeypatch):
     rigid = replace(model, dofs=(*PLATFORM_DOFS, "tower_fa1"))
     assert_nearly_linear(rigid, GENTLE, monkeypatch)
 
 
+@pytest.mark.slow
 def test_the_thrust_of_a_chosen_rotor_table_is_not_replaced(model, monkeypatch):
     by_table = replace(model, turbines=(replace(model.turbines[-1], loads="table"),))
     monkeypatch.setattr(BLADES, lambda *_: pytest.fail("the blades replace the table"))
@@ -71,6 +73,7 @@ def test_lulls_beyond_the_rotor_table_converge(oc4_folder, monkeypatch):
     assert np.any(tip_speed / (3.0 + series.channel("RotorWind")) > HIGHEST_TIP_SPEED_RATIO)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("azimuth", "warned"), [(None, True), (0.4, False)])
 def test_a_record_of_a_rotor_at_an_unknown_azimuth_is_flagged(model, tmp_path, azimuth, warned):
     case = replace(GENTLE, parked=Parked(azimuth=azimuth))

@@ -40,7 +40,7 @@ def test_median_errors_against_openfast(tmp_path, monkeypatch, name, std, equiva
         assert errors["del_error"].filter(like="T[").max() < 5.0
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_given_waves_reproduce_their_response(parked):
     """A part of a record does not repeat, so its response differs during the transient."""
     calm = replace(parked.cases[0], wind_speed=0.0, turbulence=None)
@@ -95,7 +95,7 @@ def test_the_iterations_are_reported(parked):
     assert "iteration" in messages[-1]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_command_writes_outb_and_csv(cli, oc4_folder, tmp_path):
     study = oc4_folder / "oc4_parked.fowt"
     done = cli("simulate", study, "--duration", 200, "-o", tmp_path, "--json")
@@ -137,6 +137,7 @@ def test_a_random_field_has_the_spectrum_and_the_coherence_of_the_standard():
     assert coherence == pytest.approx(expected, abs=0.06)
 
 
+@pytest.mark.slow
 @pytest.mark.reference("decks")
 def test_a_rotor_that_swings_between_torque_and_pitch_control_converges():
     """With switches at whole time steps, this seed alternated between two solutions."""

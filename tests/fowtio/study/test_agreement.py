@@ -54,7 +54,7 @@ def differences(study):
     return {(value.quantity, value.of): value.entries for value in comparison.differences}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_anchors_give_the_depth_and_the_files_all_else(spar, tmp_path, cli):
     shutil.copy(IN_WIND, spar)  # whose hull has no drag
     done = cli("init", tmp_path, "--files", spar, "--json")
@@ -130,7 +130,7 @@ FAULTS = {  # the function of the inference, its faulty form, and what the compa
 }
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_fault_of_the_inference_is_found_and_named(fault, spar, tmp_path, cli, monkeypatch):
     planted, (quantity, of, entry) = FAULTS[fault]
@@ -149,13 +149,13 @@ def test_check_repeats_the_comparison_and_gives_the_missing_matrix(spar, tmp_pat
     assert missing[5][5] == pytest.approx(9.834e7, rel=0.005)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_file_of_another_tower_is_found(spar, tmp_path):
     change(spar / "ElastoDyn_Tower.dat", AdjFASt=1.08)
     assert ("period", "tower_fa1") in differences(write_files_study(spar, tmp_path)[0])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_torsion_is_right_and_flagged_without_its_output(tmp_path):
     """The deck's turbine has 2.5e7 kg m² in yaw, a five-hundredth of the platform's."""
     files = (
@@ -175,7 +175,7 @@ def test_the_torsion_is_right_and_flagged_without_its_output(tmp_path):
     assert [alert.kind for alert in study_agreement(study).alerts] == ["yaw_inertia"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @needs_openfast
 @pytest.mark.parametrize(
     ("locked", "start"),
@@ -226,7 +226,7 @@ def of_linearised_deck(deck, tmp_path, *files):
     return fowtio.build(study)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @needs_openfast
 @pytest.mark.parametrize("files", [(), ("HydroDyn.dat",)])
 def test_the_platform_is_found_about_any_reference_point(files, tmp_path):

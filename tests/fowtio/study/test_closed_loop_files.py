@@ -59,8 +59,7 @@ def trimmed_position(entry):
 
 
 @pytest.mark.parametrize("floater", ["spar_5mw", "semi_15mw"])
-@pytest.mark.extended
-@pytest.mark.ci_cases("spar_5mw")
+@pytest.mark.slow
 def test_files_give_the_responses_of_their_deck(floater):
     """Below and above rated wind speed, with shear, yaw error, current and oblique waves.
 
@@ -259,6 +258,7 @@ def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     assert exported.linearised.result.statistics.select(["T_a[1]"]).minimum == 0
 
 
+@pytest.mark.slow
 @needs_rosco_files
 def test_an_unstable_surge_without_drag_is_reported_once(rosco):
     model = replace(fowtio.build(rosco), quadratic_damping=np.zeros((6, 6)))
@@ -274,7 +274,7 @@ def planar(rosco):
     return fowtio.analyse(model, [steady(14), *model.cases])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @needs_rosco_files
 def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
     assert planar["steady"].statistics.select(["PtfmYaw"]).std < np.radians(0.01)
@@ -282,6 +282,7 @@ def test_a_resonance_in_a_negligible_channel_is_no_warning(planar):
     assert not [a.message for a in alerts if "'steady'" in a.message]
 
 
+@pytest.mark.slow
 @needs_rosco_files
 def test_the_report_of_planar_files(planar, tmp_path):
     panels = next(drawings(planar.case_results)).figure.panels
@@ -294,7 +295,7 @@ def test_the_report_of_planar_files(planar, tmp_path):
     assert "include the controller in closed loop" in page
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_poles_of_a_tuning_are_those_of_the_state_space_with_the_same_drag(spar):
     """The lines are quasi-static. The fit of the radiation leaves 0.1 % of critical damping."""
     result = fowtio.analyse(spar, [steady(18.0)])[0]

@@ -52,7 +52,7 @@ def write_about(point, stem):
 
 
 @pytest.mark.parametrize("point", [(0, 0, -13.46), (0, 0, 4)])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_reference_point_is_proposed(study, tmp_path, point):
     entries = DECK + write_about(point, tmp_path / "moved")
     model = study(entries)
@@ -99,7 +99,7 @@ def test_the_reference_point_without_a_geometry(study, tmp_path, height, count):
     assert "confirmed" not in model.hydro.contents.stiffness
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_mesh_is_evidence_too(study, tmp_path):
     panels = np.concatenate([m.panels() for m in study(DECK).source.members.segments])
     rows = "\n".join(" ".join(map(str, corner)) for corner in panels.reshape(-1, 3))
@@ -133,7 +133,7 @@ def test_missing_pairs_far_from_the_diagonal_need_no_alert(study, tmp_path):
     assert not alerts(model, "drift_pairs")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_drift_of_waves_beyond_the_file_is_estimated(study, tmp_path):
     def mean_surge(model):
         return fowtio.analyse(model)[0].statistics["PtfmSurge"].mean

@@ -71,7 +71,7 @@ def change(monkeypatch):
 
 
 @pytest.mark.parametrize("form", FORMS)
-@pytest.mark.extended
+@pytest.mark.slow
 def test_every_form_gives_the_simulated_floater(form):
     results = analysed(study(form, 7, 9, 18))
     for result in results:

@@ -34,7 +34,7 @@ def folder_of(tmp_path, case, *patterns, modules=MODULES):
     return folder
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_files_of_oc4_give_its_floater(tmp_path):
     folder = folder_of(tmp_path, OC4, "linearisation/turbine/parked/*.lin")
     path, _ = write_files_study(folder, tmp_path)
@@ -164,7 +164,7 @@ def test_a_remnant_before_a_name_is_ignored_as_in_openfast(primary, remnant):
     assert fowtio.read(elastodyn).structure.platform.mass == pytest.approx(1.3473e7)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_modules_mean_the_same_without_their_deck(primary, tmp_path):
     shutil.copyfile(OC4 / "input/second_order.12d", primary.with_name("oc4.12d"))
     change(primary.with_name("HydroDyn.dat"), DiffQTF=12, ExctnDisp=1, RdtnMod=0, PtfmCOBxt=0.1)
@@ -238,7 +238,7 @@ def linearised_spar(tmp_path):
     return folder
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_linearisations_give_what_only_the_deck_states(linearised_spar, tmp_path):
     path, _ = write_files_study(linearised_spar, tmp_path)
     model, deck = fowtio.build(path), shared_model(SPAR.parent / "scorecard/spar_5mw/main.fst")
@@ -249,7 +249,7 @@ def test_linearisations_give_what_only_the_deck_states(linearised_spar, tmp_path
     assert model.additional.damping == pytest.approx(deck.additional.damping, rel=0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_floater_without_additional_matrices_gets_none(tmp_path):
     folder = folder_of(tmp_path, OC4, "linearisation/parked/main.1.lin", modules=["MAP"])
     model = fowtio.build(write_files_study(folder, tmp_path)[0])
@@ -265,7 +265,7 @@ def test_nothing_is_taken_from_linearisations_of_another_platform(linearised_spa
     assert re.findall(r'"DEFAULT" +(Add[CB]Lin)', text) == ["AddCLin", "AddBLin"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("knows_volume", [False, True])
 def test_a_linearisation_with_four_digits_floats_at_its_draft(tmp_path, knows_volume):
     """The mass matrix then errs by up to 14 t, which would lift OC4 by 4 cm."""
@@ -282,7 +282,7 @@ def test_a_linearisation_with_four_digits_floats_at_its_draft(tmp_path, knows_vo
     assert found == pytest.approx(expected, abs=0.002)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("written", ["DISCON.IN", r"C:\author\DISCON.IN"])
 def test_the_controller_is_the_one_that_servodyn_names(linearised_spar, tmp_path, written):
     """A deck for linearisation calls no library, but still names its input file."""
@@ -296,7 +296,7 @@ def test_the_controller_is_the_one_that_servodyn_names(linearised_spar, tmp_path
     assert not [note for note in notes if isinstance(note, Alert)]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_spar_s_folder_is_analysed_validated_and_exported(linearised_spar, tmp_path, cli):
     """These are the steps of docs/how-to/single_files.md#start-from-a-folder."""
     study = tmp_path / "study/study.fowt"

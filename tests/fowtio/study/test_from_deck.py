@@ -73,7 +73,7 @@ def test_the_first_state_has_no_wind(deck, tmp_path):
     assert [s.wind_speed for s in case.cases[:2]] == [0.0, 11.0]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_linearisations_beside_the_deck(deck, tmp_path):
     """Files of several wind speeds and of one module in folders beside the deck: grouped by their
     headers, the module's left out.
@@ -105,7 +105,7 @@ def test_linearisations_replace_the_controller_only_on_request(tmp_path):
     assert any("controller is not used" in note for note in notes)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_command_and_run(deck, tmp_path):
     runner = CliRunner()
     made = runner.invoke(app, ["init", str(tmp_path / "study"), "--deck", str(deck), "--json"])

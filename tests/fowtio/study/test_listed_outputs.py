@@ -50,6 +50,7 @@ def mean_errors(floater, files, folder, omitted, turbine, tower_drag=True):
     return np.abs(mean / expected - 1), {alert.code for alert in results.alerts}
 
 
+@pytest.mark.ci_cases("matrices")
 @pytest.mark.extended
 @pytest.mark.parametrize("turbine", TURBINES)
 def test_the_drag_of_the_tower_acts_once_without_a_thrust_output(tmp_path, turbine):

@@ -147,7 +147,7 @@ def test_only_signs_of_a_loss_give_a_warning(deck, text, codes):
         assert f"line {len(text.splitlines())}:" in alerts[0].message
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_no_bundled_study_seems_incomplete():
     studies = sorted((ROOT / "validation").rglob("*.fowt"))
     assert studies

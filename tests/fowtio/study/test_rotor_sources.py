@@ -83,7 +83,7 @@ def test_the_baseline_controller_is_named(deck, name, severity):
 
 
 @pytest.mark.parametrize("inputs", ['"DISCON.IN" ControllerFile', GENERIC])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_controller_of_the_study_drives_the_generator_of_the_deck(deck, inputs):
     edit(deck.with_name("ServoDyn.dat"), DLL_InFile='"lost.IN"', GenEff="80")
     statistics, alerts = solved(study_of(deck, inputs))
@@ -120,7 +120,7 @@ def test_blade_data_ask_for_the_structure():
         fowtio.build(spar(elastodyn=None))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_init_finds_blade_data(deck, tmp_path):
     path, _ = write_files_study(deck.parent, tmp_path / "study")
     parts = fowtio.load(path).parts
@@ -128,7 +128,7 @@ def test_init_finds_blade_data(deck, tmp_path):
     assert parts.elastodyn.is_file()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_blade_data_in_open_loop_keep_the_linearised_operating_point():
     of_files, _ = solved(with_matrices(spar(controller=None, aerodyn=None)), 18.0)
     of_blades, alerts = solved(spar(controller=None), 18.0)
@@ -146,7 +146,7 @@ def test_blades_of_another_rotor_are_noticed():
     assert "linearisation" in {alert.code for alert in results.alerts}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_channels_are_marked_without_the_blade_model():
     study = with_matrices(spar())
     model = fowtio.build(replace(study, settings=study.settings.linear))
@@ -166,6 +166,7 @@ def test_channels_are_marked_without_the_blade_model():
     assert next(design_criteria(lifetime)).doubt == NO_BLADE_DATA
 
 
+@pytest.mark.slow
 @pytest.mark.reference("decks")
 @pytest.mark.parametrize("speed", [8.0, 16.0])  # at 16 m/s the controller fixes the power
 def test_aerodyn_14_agrees_with_aerodyn_15(tmp_path, speed):

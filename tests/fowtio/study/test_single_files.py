@@ -92,7 +92,7 @@ def of_deck(oc4):
 
 
 @pytest.mark.parametrize("hydro", ["input/hydro/oc4", "aqwa/oc4.AH1"])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_template_equals_the_deck_within_one_per_cent(template, hydro, of_deck):
     own = replace(fowtio.load(template), hydro=template.parent / hydro)
     results = fowtio.analyse(fowtio.build(own))
@@ -155,7 +155,7 @@ def test_heeled_whole_system_agrees_with_the_turbine_alone(study):
     assert whole.force[0] == pytest.approx(alone.force[0], rel=0.03)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
     files, deck = row(11, "op11_flex/main.[1-4].lin"), fowtio.read_deck(LIN / "op11_flex/main.fst")
     with pytest.raises(CaseError, match="EDFile is missing"):
@@ -230,7 +230,7 @@ def test_another_floater_than_the_linearised_one_is_reported(study):
         assert ("other_floater" in {getattr(note, "kind", "") for note in notes}) == is_reported
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_linearised_platform_is_subtracted_when_the_study_varies_it(study):
     files = row(11, "op11_flex/main.[1-4].lin")
     values = MATRICES | {"EDFile": fowtio.read_deck(LIN / "op11_flex/main.fst").elastodyn.path}
@@ -304,7 +304,7 @@ def test_four_digits_are_too_few_for_a_turbine_alone(study, tmp_path):
     assert "four digits" in warnings_of(model)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is not installed")
 def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     for name in ("input", "linearisation/parked"):
@@ -324,7 +324,7 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     assert found.modes.frequency == pytest.approx(expected.frequency, rel=0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_tower_nodes_may_differ_between_files(study, tmp_path):
     """ElastoDyn's file has 24 tower nodes, the linearisation 20: see `with_fitted_mass`."""
     shutil.copytree(OC4, tmp_path / "c", ignore=shutil.ignore_patterns("*.lin", "reference"))
@@ -358,7 +358,7 @@ def test_init_skips_an_interrupted_linearisation(template, tmp_path, cli):
     assert "a folder with linearisation" in cli("init", tmp_path, "--files", tmp_path / "lin").err
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
     assert cli("init", tmp_path, "--files", template.parent).code == 0
     path = tmp_path / "study.fowt"
@@ -386,6 +386,7 @@ def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
     assert "needs an OpenFAST deck" in " ".join(result.err.split())
 
 
+@pytest.mark.ci_cases("loads")
 @pytest.mark.extended
 @pytest.mark.parametrize(
     "command",
@@ -416,6 +417,7 @@ def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
         assert series[output].std() == pytest.approx(expected.std[expected.index(name)], rel=0.1)
 
 
+@pytest.mark.slow
 @pytest.mark.reference("decks")
 @pytest.mark.parametrize("name", ["5MW_OC3Spar_Linear", "5MW_OC4Semi_Linear"])
 def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):

@@ -54,6 +54,7 @@ def missing_modes(model, case):
     return {a.channels: a for a in alerts if a.code == "missing_modes" and a.severity == "warning"}
 
 
+@pytest.mark.ci_cases("matrices-matrices-False")
 @pytest.mark.parametrize("has_controller", [True, False])
 @pytest.mark.parametrize(("wanted", "used"), [("auto", "blades"), ("matrices", "matrices")])
 def test_both_turbines_exist_in_open_and_closed_loop(has_controller, wanted, used):
@@ -65,6 +66,7 @@ def test_both_turbines_exist_in_open_and_closed_loop(has_controller, wanted, use
     assert statistics["PtfmSurge"].mean == pytest.approx(11.98, rel=0.02)
 
 
+@pytest.mark.slow
 def test_the_matrices_are_the_default_where_the_files_allow_no_blade_model():
     study = fowtio.load(OC4 / "oc4_files.fowt")
     assert origin(study).model == "matrices"
@@ -73,6 +75,7 @@ def test_the_matrices_are_the_default_where_the_files_allow_no_blade_model():
         fowtio.build(replace(study, options=replace(study.options, turbine_model="blades")))
 
 
+@pytest.mark.slow
 def test_a_deck_without_aerodyn_keeps_its_matrices_unless_the_study_says_otherwise():
     study = fowtio.load(OC3 / "oc3.fowt")
     assert origin(study).model == "matrices"
@@ -80,6 +83,7 @@ def test_a_deck_without_aerodyn_keeps_its_matrices_unless_the_study_says_otherwi
     assert origin(blades).model == "blades"
 
 
+@pytest.mark.slow
 def test_check_and_the_first_page_name_the_turbine_and_the_use_of_the_files(cli, tmp_path):
     data = json.loads(cli("check", SPAR / "files.fowt", "--json").out)["turbine"]
     assert data["model"] == "blades"
@@ -103,6 +107,7 @@ def test_the_yaw_bearing_is_that_of_the_linearised_deck():
     assert model.yaw_bearing.damping == pytest.approx(2e7, rel=0.1)
 
 
+@pytest.mark.slow
 def test_the_generic_rotor_has_the_statistics_of_openfast_in_operation_and_in_a_storm():
     """The deck stands for OpenFAST, whose records are too short. Design asks for 10 %."""
     deck, generic = (shared_model(SPAR / name) for name in ("study.fowt", "files.fowt"))
@@ -116,6 +121,7 @@ def test_the_generic_rotor_has_the_statistics_of_openfast_in_operation_and_in_a_
         assert ("generic_rotor" in {a.code for a in found.alerts}) == (case.name == "storm")
 
 
+@pytest.mark.slow
 def test_one_linearisation_above_rated_gives_the_rotor_below_rated():
     """The true blades are the reference. A fit with the wrong kind of wake loses a tenth."""
     study = spar(controller=None)
@@ -129,6 +135,7 @@ def test_one_linearisation_above_rated_gives_the_rotor_below_rated():
     )
 
 
+@pytest.mark.slow
 def test_linearisations_in_low_wind_alone_are_a_warning_near_cut_out():
     study = spar()
     model = fowtio.build(replace(study, linearisations=study.linearisations[:1]))
@@ -137,6 +144,7 @@ def test_linearisations_in_low_wind_alone_are_a_warning_near_cut_out():
         assert any(a.code == "rotor_fit" and a.severity == "warning" for a in alerts) == is_warned
 
 
+@pytest.mark.slow
 def test_linearisations_of_two_blades_are_left_aside_with_a_note(tmp_path):
     """Their multi-blade coordinates do not exist, so the rotor table must give the rotor."""
     shutil.copytree(OC3 / "input", tmp_path / "oc3_spar/input")
@@ -148,6 +156,7 @@ def test_linearisations_of_two_blades_are_left_aside_with_a_note(tmp_path):
     assert any("neither fitted" in str(note) for note in source.notes)
 
 
+@pytest.mark.slow
 def test_the_blade_model_keeps_the_modes_of_elastodyn_s_file():
     """The DEL is that of OpenFAST's hour op18 of these files, whose sampling error is 7 %."""
     study = with_fore_aft_mode_alone()
@@ -178,6 +187,7 @@ def test_a_linearisation_in_calm_air_removes_no_mode_of_the_blade_model():
     assert {"tower_ss1", "flap1_collective"} <= set(dofs)
 
 
+@pytest.mark.slow
 def test_files_of_fast_v7_give_a_generic_rotor_and_its_pitch():
     """The right means are those of FAST v7's simulations; 5 % is the limit between two codes."""
     study = fowtio.load(OC3 / "oc3_fast7.fowt")
@@ -191,6 +201,7 @@ def test_files_of_fast_v7_give_a_generic_rotor_and_its_pitch():
         assert statistics["PtfmSurge"].mean == pytest.approx(simulated.surge_m[speed], rel=0.05)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", ["controller", "RotorTable"])
 def test_a_rotor_table_alone_gives_the_blade_model(source):
     study = replace(spar(), linearisations=())
@@ -206,6 +217,7 @@ def test_a_rotor_table_alone_gives_the_blade_model(source):
     assert found == pytest.approx(expected, rel=0.1)  # the drag of the tower is unknown
 
 
+@pytest.mark.slow
 def test_a_controller_closes_the_loop_beyond_linearisations_with_a_locked_generator(tmp_path):
     text = (OC4 / "oc4_files.fowt").read_text().partition("---------------------- LOAD CASES")[0]
     files = '"input/ElastoDyn_Operation.dat" EDFile\n"input/DISCON.IN" ControllerFile\n'
@@ -221,6 +233,7 @@ def test_a_controller_closes_the_loop_beyond_linearisations_with_a_locked_genera
     assert found == pytest.approx(expected, rel=0.05)
 
 
+@pytest.mark.slow
 def test_files_of_another_rotor_than_elastodyn_s_are_noticed(tmp_path):
     shutil.copytree(OC3 / "input", tmp_path / "oc3_spar/input")
     path = tmp_path / "scorecard/spar/ElastoDyn.dat"

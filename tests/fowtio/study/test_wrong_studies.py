@@ -336,13 +336,24 @@ def changed(text: str, what: str, new: str) -> str:
     return text.replace(what, new, 1)
 
 
+@pytest.mark.slow
 def test_the_studies_themselves_are_sound(study):
     assert codes(study) == set()
     # Its RotorTable gives constant matrices, and holds rotor speed and blade pitch.
     assert codes(study.with_name("operating.fowt")) == {"no_blade_data", "open_loop"}
 
 
-@pytest.mark.parametrize("row", TABLE.strip().splitlines())
+# These end in nonlinear records, which take long. Other rows raise the same alerts.
+WITH_RECORDS = ("| 12.0  6.0 |", "| 4.0  100.0 |", "| 11.0       80 |", "| 98.0665 |")
+
+
+@pytest.mark.parametrize(
+    "row",
+    [
+        pytest.param(row, marks=[pytest.mark.slow for value in WITH_RECORDS if value in row])
+        for row in TABLE.strip().splitlines()
+    ],
+)
 def test_nothing_wrong_is_silent(study, oc4_folder, row):
     file, what, new, expected = (part.strip() for part in row.split("|"))
     path = next(study.parent.rglob(f"{file}*"))
@@ -367,6 +378,7 @@ def test_nothing_wrong_is_silent(study, oc4_folder, row):
     assert found & set(expected.split()), f"{row}: {found}"
 
 
+@pytest.mark.slow
 def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
     """A wave height in centimetres."""
     barge = assemble_study(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
@@ -376,6 +388,7 @@ def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
         solve_cases(barge, [replace(state, sea=sea)])
 
 
+@pytest.mark.slow
 def test_moorings_that_stiffen_within_the_motion_are_named(oc4_folder):
     """Lines of 3 % slack, pulled almost straight by the wind."""
     study = oc4_folder.parent / "thesis_optima" / "table38" / "table38.fowt"

@@ -37,7 +37,7 @@ def test_time_series_are_those_of_openfast(name):
     assert errors["correlation"].min() > 0.8
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_run_has_the_1p_loads_of_openfast():
     """Gravity dominates these harmonics, so the turbulence of 40 revolutions adds a few %."""
     study, record = spar_study("high"), read_record(RECORDS / "high.nc").to_pandas()
@@ -61,7 +61,7 @@ def test_a_rigid_rotor_at_rest_has_its_weight_and_no_deflection():
     assert "OoPDefl1" not in statistics.names
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_matrices_of_linearisations_give_the_yaw_bearing_and_no_blade(oc4_folder):
     study = fowtio.load(oc4_folder.parent / "scorecard" / "spar_5mw" / "files.fowt")
     options = replace(study.options, extras=ExtraOutputs(all_components=True))

@@ -41,7 +41,7 @@ def validated(oc4, record, excitation=None, discard=1000.0, **options):
     return StudyValidation(operating_points=results.analysed, comparisons=(found,))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("factor", "quantity"), [(0.8, "rao"), (np.exp(0.2j), "phase")])
 def test_a_wrong_heave_force_in_wind_seas_fails_in_its_band(oc4, record, factor, quantity):
     hydro = oc4.model.hydro
@@ -63,7 +63,7 @@ def test_the_other_phase_convention_is_not_blamed_on_the_records(oc4, record):
     assert not found.evidence.has_errors
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("damping", "fails"), [(0.004, False), (0.0, True)])
 def test_ringing_from_the_start_is_no_error_but_a_lasting_vibration_is(oc4, record, damping, fails):
     """The waves do not excite the tower, whose period in OpenFAST's decay test is 2.309 s."""
@@ -82,7 +82,7 @@ def partial_study(oc4, record):
     return validated(oc4, record.drop(columns=["T[3]", "TwrBsMyt"]), tolerances=excluded)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_pass_names_what_it_does_not_cover(partial_study):
     assert partial_study.verdict == "pass"
     missing, excluded, _ = not_covered(partial_study)
@@ -91,7 +91,7 @@ def test_a_pass_names_what_it_does_not_cover(partial_study):
     assert all(part in brief_verdict(partial_study).reason for part in (missing, excluded))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_pass_names_missing_motions_and_means_that_were_removed(oc4, record):
     study = validated(oc4, record.drop(columns=["PtfmYaw"], errors="ignore"), zero="mean")
     phrases = not_covered(study)
@@ -99,7 +99,7 @@ def test_a_pass_names_missing_motions_and_means_that_were_removed(oc4, record):
     assert any(phrase.startswith("the mean motions") for phrase in phrases)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_printed_report_has_no_gaps_in_its_numbers(partial_study):
     page = to_html(validation_document(partial_study), {}, {})
     printed, count = re.subn(
@@ -111,7 +111,7 @@ def test_the_printed_report_has_no_gaps_in_its_numbers(partial_study):
         assert numbers == list(range(1, max(numbers) + 1))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_workbook_has_the_phases(partial_study):
     """A floater follows the water in waves of 50 s, so its surge lags the crest by 90°."""
     numbers = tables.spectra_numbers(partial_study.comparisons[0])

@@ -60,7 +60,7 @@ def test_the_line_of_the_study_does_what_the_report_says(cli, storm, tmp_path):
     assert validation.comparisons[0].failures == cause["failed_after"] < cause["failed_before"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     record, study_with = storm
     structure = tmp_path / "input/ElastoDyn.dat"
@@ -104,7 +104,7 @@ def test_the_only_trial_is_that_of_the_failing_group(storm, tmp_path, monkeypatc
     assert any("However" in text and doubted.subject in text for text in summary([unexplained]))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder, tmp_path):
     """A current damps the surge too. A cross current would also make the floater sway."""
     for name in ("input", "linearisation"):
@@ -148,7 +148,7 @@ def test_a_wrong_wave_height_is_not_taken_for_another_heading(oc4_folder, tmp_pa
     assert [cause.subject for cause in comparison.causes if cause.established] == ["wave height"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):
     monkeypatch.setattr(search, "_Experiments", None)
     study = fowtio.load(oc4_folder / "oc4_moordyn.fowt")

@@ -44,6 +44,7 @@ def folder(oc4, oc4_loads, tmp_path_factory):
     return path
 
 
+@pytest.mark.slow
 def test_results_with_common_states(folder):
     found = fowtio.compare([folder / "old.nc", folder / "new"])
     assert found.labels == ("old", "new")
@@ -55,6 +56,7 @@ def test_results_with_common_states(folder):
     np.testing.assert_allclose(table.column("Diff."), 10.0)
 
 
+@pytest.mark.slow
 def test_a_record_finds_its_state(folder, oc4_loads):
     found = fowtio.compare([folder / "record.csv", folder / "old.nc"], discard=0.0)
     (state,) = found.cases
@@ -103,6 +105,7 @@ def test_spectra_of_raft(folder):
     assert [alert.code for alert in found.alerts] == ["conditions_differ"]
 
 
+@pytest.mark.slow
 def test_command_writes_report_and_json(cli, folder, tmp_path):
     arguments = [
         "compare",
@@ -156,6 +159,7 @@ def test_a_folder_of_records_is_validated(cli, oc4_folder, tmp_path):
     assert json.loads(result.out)["decays"]["PtfmHeave"]["verdict"] == "pass"
 
 
+@pytest.mark.slow
 def test_natural_periods_are_those_of_the_compared_case(oc4, oc4_loads, tmp_path):
     result = oc4_loads["operating"]
     path = tmp_path / "a.nc"
@@ -166,6 +170,7 @@ def test_natural_periods_are_those_of_the_compared_case(oc4, oc4_loads, tmp_path
     assert [s.periods["surge"] for s in comparison.sources] == pytest.approx([expected] * 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("turn", "differs"), [(60.0, True), (360.0, False)])
 def test_different_wave_headings_are_reported(oc4, oc4_loads, folder, tmp_path, turn, differs):
     data = results_of([oc4_loads["storm"]]).with_alerts(()).dataset()

@@ -77,6 +77,7 @@ def test_the_warnings_of_run_are_possible_causes(oc4_folder, tmp_path):
     assert rows[1][2] == UNEXPLAINED
 
 
+@pytest.mark.slow
 def test_tensions_named_after_nodes_give_the_same_comparison(oc4_folder, tmp_path):
     series = fowtio.read(oc4_folder / "reference/storm_moordyn.outb")
     spellings = {"FAIRTEN1": "L1N30T", "FAIRTEN2": "CON5T", "FAIRTEN3": "LINE3N30TE"}

@@ -19,6 +19,7 @@ from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 
 
+@pytest.mark.ci_cases("9-9")
 @pytest.mark.extended
 @pytest.mark.parametrize(("of_study", "of_turbsim"), [(None, 17), (9, 9), (24, 24)])
 def test_a_comparison_has_the_wind_grid_of_turbsim(oc4_folder, tmp_path, of_study, of_turbsim):

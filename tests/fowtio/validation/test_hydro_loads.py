@@ -29,6 +29,7 @@ def test_the_pitch_of_a_yawed_hull_is_partly_a_rotation_about_the_fixed_x_axis()
     assert angles == pytest.approx(np.outer(pitch, [-np.sin(yaw), np.cos(yaw), 0.0]), abs=1e-12)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("floater", script.DECKS)
 def test_the_replayed_loads_are_those_of_openfast(floater):
     """5 % is half of the default tolerance; HydroDyn's finite radiation memory takes up to 2 %."""
@@ -41,6 +42,7 @@ def test_the_replayed_loads_are_those_of_openfast(floater):
     assert not list(load_causes([comparison]))
 
 
+@pytest.mark.ci_cases("surge excitation-wave excitation")
 @pytest.mark.parametrize(
     ("planted", "load"),
     list(zip(script.PLANTED, ("wave excitation", "radiation", "hydrostatics"), strict=True)),
@@ -58,6 +60,7 @@ def compared_with(series):
     return fowtio.validate(model, reference, series=series, quadratic_drag=False)
 
 
+@pytest.mark.slow
 def test_old_names_are_understood_and_a_missing_motion_is_stated():
     series = fowtio.read_timeseries(OC4_RECORD)
     old = {"B1RdtFzi": "RdtnFzi", "B1HdSMyi": "HdrStcMyi", "B1WvsF1xi": "WavesF1xi"}
@@ -100,6 +103,7 @@ def test_a_fixed_hull_has_the_wave_force_of_its_table(oc4_folder):
     assert result.statistics["B1RdtFxi"].std == 0
 
 
+@pytest.mark.slow
 def test_a_wrong_displaced_volume_is_named():
     model = fowtio.build(script.study_of("oc4")).scaled("hydro.volume", 1.03)
     reference = Reference(case=script.CASE.name, files=(OC4_RECORD,), discard=script.TRANSIENT)
@@ -108,6 +112,7 @@ def test_a_wrong_displaced_volume_is_named():
     ]
 
 
+@pytest.mark.slow
 def test_the_coefficients_are_not_blamed_for_a_motion_that_the_model_lacks():
     model = fowtio.build(replace(script.study_of("oc4"), dofs=("surge", "heave", "pitch")))
     reference = Reference(case=script.CASE.name, files=(OC4_RECORD,), discard=script.TRANSIENT)

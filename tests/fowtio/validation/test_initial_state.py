@@ -85,7 +85,7 @@ def test_a_part_of_a_record_of_openfast_is_followed_from_100_s(tmp_path):
         assert channels[name].correlation_same_waves > 0.98
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("period", [260.0, 500.0])
 def test_a_recorded_wind_keeps_its_mean(oc4_folder, period):
     """One wind repeats within the record; the other needs a transition back to its beginning."""

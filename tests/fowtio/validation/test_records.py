@@ -104,7 +104,7 @@ def test_the_channel_names_of_fast_7(channel, name):
     assert find_channel(channel, ["Fair12Ten", "Fair2Ang", name]).name == name
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_conditions_and_seeds_from_channels(oc4_folder, tmp_path):
     """The README beside the records gives their conditions."""
     deck = fowtio.load(oc4_folder / "input/operating.fst")
@@ -129,6 +129,7 @@ def test_conditions_and_seeds_from_channels(oc4_folder, tmp_path):
     }
 
 
+@pytest.mark.ci_cases("focal_sea")
 @pytest.mark.reference("decks", "reference/public_decks")
 @pytest.mark.parametrize("name", ["focal_sea", "iea22_mis90", "iea22_storm", "windcrete_storm"])
 def test_the_motions_tell_the_wave_heading(name, tmp_path):
@@ -156,7 +157,7 @@ def storm_run(oc4_folder, tmp_path):
     return run
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_input_files_give_what_no_channel_tells(oc4_folder, storm_run, tmp_path):
     set_inputs(storm_run / "SeaState.dat", WaveDir=20, WvHiCOff=1.5, CurrMod=1, CurrDIV=0.4)
     inferred = infer_study(fowtio.load(oc4_folder / "oc4.fowt"), [storm_run], tmp_path / "out")
@@ -293,7 +294,7 @@ def test_a_wind_that_was_not_recorded_is_not_calm_air(inferred_from, oc4_folder,
             inferred_from(write_part(source, tmp_path / "a.outb", Wind1VelX=change))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_simulated_storm_is_not_calm_air(inferred_from, oc4_folder, tmp_path):
     """The records of `simulate` lack the mean wind speed, and their parked rotor does not turn."""
     model = fowtio.build(oc4_folder / "input/operating.fst")
@@ -313,7 +314,7 @@ def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
     assert "Rename it" in str(inferred.not_compared[0])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_one_minute_is_inconclusive(oc4_folder, tmp_path):
     record = write_part(oc4_folder / "reference/op18.outb", tmp_path / "a.outb", 1000, 1060)
     validation = validate_records(oc4_folder / "input/operating.fst", record, tmp_path)
@@ -330,7 +331,7 @@ def test_an_edited_study_is_kept(oc4_folder, tmp_path):
     assert path.read_text() == "edited"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_quasi_static_lines_explain_the_tension_and_a_damaged_record_stops_nothing(
     cli, oc4_folder, storm_run, tmp_path
 ):
@@ -352,6 +353,7 @@ def test_quasi_static_lines_explain_the_tension_and_a_damaged_record_stops_nothi
         assert part in first_page
 
 
+@pytest.mark.ci_cases("1-statistics-no_replay")
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("seeds", "kind", "code"), [(2, "waves", "not_compared"), (1, "statistics", "no_replay")]
@@ -392,7 +394,7 @@ def test_white_noise_has_the_rao_errors_of_the_bundled_study(oc4_folder, oc4_val
     assert errors[0] == pytest.approx(errors[1], abs=0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_operation_has_the_errors_of_the_bundled_study(oc4_folder, tmp_path):
     """One percentage point allows for the estimated wave spectrum and mean wind speed."""
     study = fowtio.load(oc4_folder / "oc4_records.fowt")

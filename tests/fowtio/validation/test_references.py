@@ -78,6 +78,7 @@ def frame(results, study):
     return table
 
 
+@pytest.mark.slow
 def test_a_raw_model_test_from_the_study_file_alone(cli, study, frame, tmp_path):
     path = study(ROW, spectrum="reference")
     done = cli("validate", path, "--json", "--no-quadratic", "--no-figures", "-o", tmp_path / "out")
@@ -194,6 +195,7 @@ def test_small_differences_scale_with_the_floater(scale):
     assert differences == pytest.approx([0.225 * scale, 1.4, 1.4])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("difference", "named", "verdict"),
     [(0.09, "*", "not evaluated"), (0.5, "*", "fail"), (0.09, "PtfmSurge", "fail")],

@@ -18,6 +18,7 @@ IN_WIND = RECORDS / "pitch_release_in_wind.outb"  # feathered blades in 30 m/s, 
 pytestmark = pytest.mark.extended
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("discard", [300.0, 450.0])
 def test_the_replay_omits_the_waves_of_the_discarded_start(oc4_folder, discard):
     """The waves of the whole record would give a σ that is 10 and 15 % too low."""
@@ -48,6 +49,7 @@ def parked_deck(oc4_folder, tmp_path):
     return folder / "oc4.fst"
 
 
+@pytest.mark.slow
 def test_a_decay_in_wind_passes_the_right_model_and_fails_a_wrong_one(parked_deck):
     model, record = fowtio.build(parked_deck), parked_deck.with_suffix(".outb")
     right = fowtio.validate(model, record)

@@ -69,6 +69,7 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
         assert channel.rao_error < 0.1
 
 
+@pytest.mark.slow
 def test_a_parked_turbine_keeps_its_wind_load(oc4):
     """Records of the model itself, in which the rotor has no thrust: the tower's drag moves it."""
     operating = next(s for s in oc4.cases if s.name == "operating")

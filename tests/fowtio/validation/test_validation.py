@@ -138,7 +138,7 @@ def test_a_perfect_reference_passes(oc4, good):
     assert found.passed
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_shifted_resonance_fails_on_its_rao_by_default(oc4, good):
     """A pitch stiffness of 1e8 N m/rad raises the frequency by 5 %, which σ hardly shows."""
     spring = ConstantMatrices("spring", ["pitch"], stiffness=[[1e8]])
@@ -149,7 +149,7 @@ def test_a_shifted_resonance_fails_on_its_rao_by_default(oc4, good):
     assert found.verdict == "fail"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_channel_that_passes_is_not_doubted(oc4, good):
     """A delay of 1.5 s in one channel turns its phase, but changes none of its statistics."""
     series = [changed(s, "TwrBsFxt", rolled(3)) for s in good]
@@ -175,7 +175,7 @@ def test_too_little_response_is_seen(oc4, side):
     [(1.0, None, False), (1.0, 0.2, True), (1.5, None, True)],
     ids=["passes", "judged", "fails"],
 )
-@pytest.mark.extended
+@pytest.mark.slow
 def test_quadratic_drag_is_simulated_where_it_matters(oc4, side, gain, same_waves, is_simulated):
     rows = (Tolerance(channel="*", std=0.2, mean=None, rao=0.2, same_waves=same_waves),)
     reference = Reference(case="white_noise", files=(), discard=DISCARD, tolerances=rows)
@@ -185,7 +185,7 @@ def test_quadratic_drag_is_simulated_where_it_matters(oc4, side, gain, same_wave
     assert ("In a replay with quadratic drag" in case_remark(found)) == (not found.passed)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_an_explanation_that_diverges_changes_no_check(oc4, side, monkeypatch):
     def diverge(*_, **__):
         raise ReplayError("it diverges", 0)
@@ -442,7 +442,7 @@ def test_without_a_wave_channel_there_is_no_replay(oc4, good, perfect):
     assert [(f.severity, f.subject) for f in found.findings] == [("limit", "Wave1Elev")]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_prediction_is_that_of_analyse_and_follows_the_raos(oc4, good):
     """For a model changed in Python, with its own settings."""
     model, settings = oc4.model.scaled("mooring.length", 1.01), fowtio.Settings(duration=600.0)

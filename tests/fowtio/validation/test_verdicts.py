@@ -92,7 +92,7 @@ def test_the_time_left_follows_the_effort_and_the_clock(monkeypatch):
         assert str(bar).endswith(end)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_rigid_tower_cannot_pass_beside_a_flexible_one(oc4_folder):
     study = fowtio.load(oc4_folder.parent / "semi_10mw/openfast.fowt")
     model = fowtio.build(replace(study, dofs=PLATFORM_DOFS))
@@ -106,7 +106,7 @@ def test_a_rigid_tower_cannot_pass_beside_a_flexible_one(oc4_folder):
     assert fowtio.validate(model, accepted, quadratic_drag=False).groups["tower"] == "pass"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_ringing_that_the_model_lacks_is_not_taken_for_chance(oc4_folder):
     """One burst above the frequencies of the RAO widens the interval of the record's own DEL."""
     study = fowtio.load(oc4_folder / "oc4.fowt")
@@ -119,7 +119,7 @@ def test_ringing_that_the_model_lacks_is_not_taken_for_chance(oc4_folder):
     assert (found.groups["platform motions"], found.groups["tower"]) == ("pass", "fail")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_input_files_of_a_run_tell_what_the_model_lacks(oc4_folder, tmp_path):
     folder = shutil.copytree(oc4_folder / "input", tmp_path / "input")
     record = shutil.copy(oc4_folder / "reference/storm_moordyn.outb", folder / "moordyn.outb")
@@ -130,7 +130,7 @@ def test_the_input_files_of_a_run_tell_what_the_model_lacks(oc4_folder, tmp_path
     assert [(lack.group, lack.part) for lack in found.lacking] == [("moorings", "line dynamics")]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_torque_that_rests_at_its_limit_has_a_wide_interval(oc4_folder):
     """A block bootstrap of this record gives a σ of 57 to 451 kN m, about the recorded 302."""
     study = fowtio.load(oc4_folder.parent / "iea15_semi/semi.fowt")

@@ -68,7 +68,7 @@ def periodic_solution(force=Stall):
     return record.time(), record.series(solved.motion)[:, 0]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("force", "passes"), [(Stall, 60), (StallAtInstants, 4)])
 def test_a_vibration_that_grows_in_gusts_is_that_of_a_time_integration(force, passes, monkeypatch):
     monkeypatch.setattr(harmonic_balance, "MAX_PASSES", passes)

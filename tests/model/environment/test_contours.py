@@ -169,7 +169,7 @@ def test_the_50_year_mean_wind_speeds_of_the_thesis():
         ] == pytest.approx(speed, abs=0.05)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_ten_million_states_fall_outside_as_often_as_they_should():
     """Weibull and lognormal numbers come from numpy's own generators, not from the transformation
     under test.

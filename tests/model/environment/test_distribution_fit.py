@@ -87,7 +87,7 @@ def fitted(record):
     return fit_joint(record)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(record, fitted):
     """Parameters over the range of the data, not coefficients: of mu = -54.6 + 56.1 h^0.0083 only
     the sum is determined.
@@ -109,7 +109,7 @@ def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(recor
             assert np.all((value > low - slack) & (value < high + slack)), (variable.name, name)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_contour_of_the_fit_is_that_of_the_distribution(record, fitted):
     beta = reliability_index(50)
     replicates = bootstrap(fitted, record, count=60, seed=2)
@@ -121,7 +121,7 @@ def test_the_contour_of_the_fit_is_that_of_the_distribution(record, fitted):
         assert (high - low) / true < 0.05
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_good_fits_pass_the_kolmogorov_smirnov_test_and_wrong_ones_do_not(record, fitted):
     for variable in fitted.variables:
         # fitted, so larger than uniform: 1 % is never seen

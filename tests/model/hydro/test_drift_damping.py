@@ -59,7 +59,7 @@ def slow_variance(response, below=SLOW):
     return (response.incoherent[:, 0, 0].real * integration_weights(omega))[omega < below].sum()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_slow_drift_is_that_of_the_drag_force_itself(floater):
     """Variance over that with constant damping in the same records, and the mean drag.
 

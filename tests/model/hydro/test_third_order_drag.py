@@ -109,7 +109,7 @@ def test_the_velocity_has_its_exact_kurtosis(simple_body, plate, linear):
     assert found.kurtosis[0, 0] == pytest.approx(truth, rel=0.12)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_coherence_and_response_are_those_of_the_drag_force_itself(simple_body, plate):
     """The transfer function that the waves drive, and all of the energy, against many records
     solved with |v| v in time.

@@ -173,7 +173,7 @@ def test_simulated_points_follow_finite_rotations(in_oblique_wind):
         assert (error < 1e-3 * expected.std(axis=0)).all()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_simulate_and_the_fmu_agree_with_run(tmp_path):
     """In a low sea, the records of both are the RAOs times their own waves."""
     model = with_points(OC4 / "oc4.fowt", CRANE, IMU)

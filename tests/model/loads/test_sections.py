@@ -129,7 +129,7 @@ def test_relative_elevation_in_long_and_short_waves(oc4, oc4_loads):
     assert size[np.argmin(np.abs(omega - 3.0))] == pytest.approx(1.0, abs=0.02)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     """Variance is the sum of the lines' squares; waves, wind and gradients on one line add with
     random phases, and the surge peak has some 60 lines in eight hours, so a standard deviation

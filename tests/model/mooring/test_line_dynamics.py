@@ -147,7 +147,7 @@ ID LineType AttachA AttachB UnstrLen NumSegs Outputs
 """
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_slack_chain_at_a_tower_frequency_against_moordyn(tmp_path):
     """The chain has its stretching mode at 0.63 Hz, so the tension at 0.5 Hz is sensitive to it.
 

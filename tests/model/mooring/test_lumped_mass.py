@@ -78,7 +78,7 @@ def test_the_linear_analysis_warns_if_the_shape_of_a_line_changes_much(semi, hei
 
 
 @pytest.mark.parametrize("floater", FLOATERS)
-@pytest.mark.ci_cases("semi_5mw")
+@pytest.mark.slow
 def test_simulate_has_the_tensions_of_openfast_in_shallow_water(floater):
     """The limit is half the scorecard's 10 %, because waves and wind are the same."""
     errors = simulate_against_openfast(floater).loc[["T[1]", "T_a[1]"], ["std", "del"]]

@@ -376,6 +376,7 @@ def test_free_points_are_in_balance(kind):
     np.testing.assert_allclose(s.force[:3], pull[vessel].sum(axis=0), atol=1e-9 * size)
 
 
+@pytest.mark.ci_cases("buoy")
 @pytest.mark.parametrize(
     "kind", ["clump weight", "delta lines", "buoy", "resting joint", "sag on the seabed"]
 )
@@ -470,7 +471,7 @@ def test_symmetric_taut_system_has_the_closed_form(count, reach):
 
 @settings(max_examples=40)
 @given(OFFSETS, st.integers(1, 6), st.floats(825.0, 850.0), st.sampled_from([0.0, 0.5, 1.0]))
-@pytest.mark.extended
+@pytest.mark.slow
 def test_stiffness_and_tension_gradients_are_derivatives(offset, count, length, friction):
     """At rest and far from it; 1e-6 as required of the stiffness, differences of fourth order are
     good to 1e-8.
@@ -726,6 +727,7 @@ def in_record(system):
     return force.in_time(record, REST[None], at_rest), record, motion
 
 
+@pytest.mark.ci_cases("tendons", "resting joint")
 @pytest.mark.parametrize("kind", ["tendons", "delta lines", "resting joint"])
 @pytest.mark.extended
 def test_lines_in_a_record_do_not_depend_on_the_motion_before(kind):

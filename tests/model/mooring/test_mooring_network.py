@@ -104,6 +104,7 @@ def test_a_level_bathymetry_is_a_flat_seabed(system):
     np.testing.assert_allclose(level.stiffness[1:], flat.stiffness[1:], rtol=1e-3, atol=10.0)
 
 
+@pytest.mark.ci_cases("0.08")
 @pytest.mark.parametrize("gradient", [-0.05, pytest.param(0.08, marks=pytest.mark.extended)])
 @pytest.mark.extended
 def test_a_line_on_a_slope(gradient):

@@ -177,7 +177,7 @@ def test_the_surfaces_of_a_hull_by_hand():
 
 
 @given(st.floats(14, 20), st.floats(35, 45), st.floats(20, 32), st.floats(1.01, 1.5))
-@pytest.mark.extended
+@pytest.mark.slow
 def test_more_of_anything_costs_more(d, r, draft, factor):
     def cost(**change):
         values = {"diameter": d, "radius": r, "draft": draft} | change

@@ -71,7 +71,7 @@ def test_no_drag_without_flow():
     assert not mean_flow_coefficients(np.zeros((3, 2, 2)), np.zeros((3, 2))).any()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_waves_with_a_current_and_no_wind_converge(trial):
     study = trial()
     rows = [
@@ -111,7 +111,7 @@ def test_drag_of_a_vertical_cylinder_in_a_uniform_current():
     assert force[3] == pytest.approx(-depth * factor * speed**2)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_current_moves_the_floater_and_damps_it(trial):
     """Mean surge grows by metres and drag damping with the current, from one line of the deck."""
     study = trial()

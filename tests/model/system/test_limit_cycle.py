@@ -23,7 +23,7 @@ def amplitude(simple_body, drag, quadratic=0.0, damping=-GAIN) -> float:
     return limit_amplitude(body, natural_modes(body, equilibrium(body)), 0)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_against_integration(simple_body, plate):
     """With 1 % of critical the motion is harmonic to 1e-3."""
 

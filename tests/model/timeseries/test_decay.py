@@ -145,7 +145,7 @@ def test_the_release_is_found_with_noise_drift_offset_and_spikes(lead, tail):
     assert len(found.other_decay_times) == (tail == "again")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_covariance_is_the_scatter_in_correlated_noise():
     """60 samples give σ to 9 %. The formula for white noise would be 2.8 times too small."""
     time, motion = integrated(2 * 0.01 * MASS * OMEGA, 6e4, 4.0)

@@ -376,7 +376,7 @@ def test_rigid_tower_in_closed_form(nrel):
 
 
 @pytest.mark.parametrize("speed", [8.0, 11.0, 18.0, 24.0])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_geometry_against_openfast(nrel, linearised, speed):
     """From four numbers of OpenFAST's linearisation (thrust, torque and their derivatives by wind)
     all others follow, those by rotor speed because thrust and torque are homogeneous of degree two
@@ -427,7 +427,7 @@ def test_geometry_against_openfast(nrel, linearised, speed):
     assert np.abs(t.mass - lin.mass).max() < 1e-3 * lin.mass[pitch, pitch]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_gradient_arm_against_openfast(linearised):
     """The moment of a unit gradient over the thrust of a unit wind, from OpenFAST's pitch damping
     beyond that of the hub: 847 to 875 m2; the shape of a well-designed blade's sensitivity gives
@@ -441,6 +441,7 @@ def test_gradient_arm_against_openfast(linearised):
         )
 
 
+@pytest.mark.slow
 @pytest.mark.reference("formats")
 @pytest.mark.parametrize("speed", [8.0, 11.0, 18.0, 24.0])
 def test_a_real_table_against_openfast(linearised, speed):

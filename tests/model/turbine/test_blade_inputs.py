@@ -154,7 +154,7 @@ def test_study_takes_gradients_from_the_nodes(oc4_folder):
         )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_study_without_node_inputs_is_told_how_to_get_them(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4.fowt")
     assert not has_blade_inputs(

@@ -24,6 +24,7 @@ _OPENFAST = {
 }
 
 
+@pytest.mark.slow
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     """Nothing is fitted."""
     monkeypatch.setattr("fowtio_model.catalogue.BLADE_EXPONENT", 4.0)  # that of the references
@@ -43,6 +44,7 @@ def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
         )
 
 
+@pytest.mark.slow
 def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
     """In still water waves cause nothing; drag to third order has a part that counts with them."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")

@@ -38,7 +38,7 @@ def wind_after_gust(time, gust=0.1):
     return np.array(out)[np.round(np.asarray(time) / STEP).astype(int)]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_gust_meets_a_frozen_wake_first_and_then_equilibrium():
     time = np.array([0.0, 2.0, 5.0, 10.0, 60.0])
     found = wind_after_gust(time)

@@ -80,7 +80,7 @@ def test_only_a_plausible_structural_twist_is_taken(turbine, twist):
     assert error < 0.3 if twist == "aerodynamic" else 0.3 < error < 5.0
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("frozen_wake", [False, True])
 @pytest.mark.parametrize("has_tower_drag", [True, False])
 def test_the_fit_finds_wake_and_tower_drag_and_holds_elsewhere(
@@ -97,7 +97,7 @@ def test_the_fit_finds_wake_and_tower_drag_and_holds_elsewhere(
     assert_same_rotor(turbine, fit.aerodynamics, tolerance=0.03)  # the limit for mean loads
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_fit_finds_a_blade_pitch_that_the_files_do_not_state(turbine):
     points = [replace(point, pitch=np.nan) for point in loads_of(turbine, turbine.aerodynamics)]
     fit = fitted_rotor(turbine.structure, points, None, DENSITY)
@@ -107,7 +107,7 @@ def test_the_fit_finds_a_blade_pitch_that_the_files_do_not_state(turbine):
     assert below_rated == pytest.approx(0.0, abs=3 * 0.7)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_table_alone_gives_the_rotor(turbine):
     table = turbine.aerodynamics.performance(turbine.rotor, DENSITY)
     fit = fitted_rotor(turbine.structure, [], table, DENSITY)

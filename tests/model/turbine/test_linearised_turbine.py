@@ -276,7 +276,7 @@ def test_stiffness_and_damping_from_the_deck_are_the_same(parked):
     assert found.damping[6, 6] == pytest.approx(own.damping[6, 6], rel=1e-4)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_published_values_of_running_turbines(oc4):
     """Thrust slope and damping of the air at 11 m/s: OpenFAST 5.0 reference run, extracted by
     another code.
@@ -296,7 +296,7 @@ def test_published_values_of_running_turbines(oc4):
 
 
 @pytest.mark.parametrize("speed", [8.0, 11.0, 11.4, 14.0, 18.0, 24.0])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_going_upwind_is_more_wind(turbines, speed):
     """Galilei: moving as a whole at 1 m/s upwind loads the turbine as 1 m/s more wind, in every
     degree of freedom.
@@ -313,7 +313,7 @@ def test_going_upwind_is_more_wind(turbines, speed):
 
 
 @pytest.mark.parametrize("speed", [8.0, 11.0, 14.0, 18.0, 24.0])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_shifted_turbine_feels_the_same_wind(turbines, speed):
     """Steady uniform wind: a turbine moved as a whole has the same loads, so surge, sway and heave
     have no stiffness.
@@ -332,7 +332,7 @@ def test_a_shifted_turbine_feels_the_same_wind(turbines, speed):
     ("speed", "thrust"),
     [(8.0, 382.6e3), (11.0, 696.9e3), (14.0, 443.8e3), (18.0, 333.0e3), (24.0, 248.8e3)],
 )
-@pytest.mark.extended
+@pytest.mark.slow
 def test_thrust_of_running_turbines(turbines, speed, thrust):
     """The force at rest less weight, taken along the shaft (5 degrees down), is the thrust of the
     OpenFAST 5.0 reference runs.
@@ -348,7 +348,7 @@ def test_thrust_of_running_turbines(turbines, speed, thrust):
     )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_air_stiffens_the_pitch(turbines):
     """Thrust falls as the disk tilts away from the wind: less overturning than weight alone, by up
     to a few per cent.
@@ -358,7 +358,7 @@ def test_air_stiffens_the_pitch(turbines):
         assert 0.0 < turbines.at(speed).turbine.stiffness[4, 4] / -weight + 1 < 0.05
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_between_two_speeds(oc4):
     """No file at 12.7 m/s: half way between 11.4 and 14, said in the notes."""
     model = assemble_study(replace(oc4.model.source.study, cases=()), speeds=[11.4, 12.7, 14.0])

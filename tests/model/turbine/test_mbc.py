@@ -87,7 +87,7 @@ def test_an_isotropic_rotor_has_one_fixed_frame_model_at_every_azimuth(blades):
             )  # rounding
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_time_history_is_the_same_in_both_frames():
     """Integrate blades in their own frame under a steady fixed-frame force; the transformed model
     must give the same motion.

@@ -201,7 +201,7 @@ def test_turbulence_loads_a_plate_by_its_mean_square(structure):
     assert excess == pytest.approx(0.1**2 * (1 + across / 2), rel=0.02)  # terms of fourth order
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_suction_on_feathered_blades_has_the_spectrum_of_a_sampled_wind_field(structure):
     """A thin aerofoil has the force π rho c v² along its chord, with v across it, and no slope."""
     wind = WindState(mean_speed=40.0, hub_height=90.0, turbulence_intensity=0.11)

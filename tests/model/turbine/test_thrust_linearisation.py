@@ -89,7 +89,7 @@ def test_a_hub_that_moves_with_the_wind_feels_none():
     assert found.wind_force[0] > force[0]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_openfasts_thrust_in_turbulence_is_smaller_on_average():
     """The embedded turbine at 11 m/s: mean thrust of three turbulent records less that of steady
     wind.

@@ -94,7 +94,7 @@ def test_floating_hemisphere_has_hulmes_added_mass():
     assert infinite[0, 0] / displaced_mass == pytest.approx(0.2732, rel=0.02)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_haskind_relation_and_signs_hold():
     omega = 1.0
     got = solved(hemisphere(), omega, density=1000.0, gravity=9.81, headings=(0.0,))
@@ -133,7 +133,7 @@ def test_the_far_field_is_nearer_to_the_limit_than_the_pressure_on_the_hull():
 
 
 @pytest.mark.parametrize("omega", [0.5, 0.9])
-@pytest.mark.extended
+@pytest.mark.slow
 def test_bottom_mounted_cylinder_has_mccamy_and_fuchs_force(omega):
     radius, depth, rho, g = 8.0, 40.0, 1025.0, 9.80665
     quarter = [
@@ -148,7 +148,7 @@ def test_bottom_mounted_cylinder_has_mccamy_and_fuchs_force(omega):
     assert abs(force) == pytest.approx(exact, rel=0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_lid_removes_the_irregular_frequency():
     # inside a box of 40 x 40 m, draft 4 m, water between lid and bottom resonates at k = pi sqrt(2)
     # / 40:
@@ -216,7 +216,7 @@ def test_hydrostatics_of_meshes_equal_closed_forms(tmp_path):
         assert np.allclose(centre[:2], 0, atol=1e-9)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_stopped_run_goes_on_and_files_read_back(tmp_path):
     (tmp_path / "spar.toml").write_text(SPAR)
     hull, steps = read_hull(tmp_path / "spar.toml"), []
@@ -340,7 +340,7 @@ around = 6
 """
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_database_of_any_plan_is_built_and_checked(tmp_path, monkeypatch):
     from typer.testing import CliRunner
 

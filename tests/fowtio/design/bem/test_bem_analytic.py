@@ -103,7 +103,7 @@ def heave_of_a_cylinder(radius, draft, depth, omega, gravity, terms=40):
 
 
 @pytest.mark.parametrize("omega", [0.4, 0.7, 1.0])
-@pytest.mark.ci_cases("0.4")
+@pytest.mark.slow
 def test_heave_of_a_truncated_cylinder_has_yeungs_coefficients(omega):
     radius, draft, depth, g = 10.0, 10.0, 40.0, 9.80665
     meshes = [
@@ -130,6 +130,7 @@ def test_the_eigenfunctions_have_converged_and_keep_the_limit_of_a_shallow_gap()
 # MacCamy and Fuchs (1954) for a cylinder down to the bottom, by the sum over their scattered waves.
 # A draft of 30 m leaves exp(-2 k 30 m) = 1e-3 and 6e-6 of the energy below; panels of 2.5 and 1.25
 # m, extrapolated: 1 %
+@pytest.mark.slow
 @pytest.mark.parametrize("x", [0.6, 1.0])
 def test_mean_drift_of_a_fixed_cylinder(x):
     radius, gravity = 5.0, 9.80665

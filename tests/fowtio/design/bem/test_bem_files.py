@@ -122,7 +122,7 @@ def test_a_mesh_file_gives_the_coefficients_of_its_mesh(tmp_path, native, suffix
         assert np.abs(force[..., k] - waves[..., k]).max() < limit * np.abs(waves[..., k]).max()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_comparing_with_itself_finds_nothing_and_draws(tmp_path):
     (tmp_path / "spar.toml").write_text(
         'kind = "spar"\nprofile = [[4.0, 0.0], [4.0, -12.0]]\n'

@@ -83,6 +83,7 @@ def test_designed_chains_corrode(new):
     assert corroded.area / fresh.area == pytest.approx((145 / 150) ** 2)
 
 
+@pytest.mark.slow
 def test_a_lifted_drag_anchor_fails_and_a_pile_does_not(new):
     # A current of 3 m/s adds about 4 MN, for which the chains were not sized.
     case = replace(STORM, current=fowtio.Current(depth_independent=3.0))
@@ -97,6 +98,7 @@ def test_a_lifted_drag_anchor_fails_and_a_pile_does_not(new):
     assert "Anchor uplift" not in with_piles.criteria
 
 
+@pytest.mark.slow
 def test_the_free_surfaces_of_a_barge_act_in_its_deck_and_in_its_one_metacentric_height(tmp_path):
     barge = 'kind = "barge"\nlength = 44.0\nwidth = 44.0\ndraft = 7.0\n[platform]\nwall = 0.03\n'
     (tmp_path / "hull.toml").write_text(barge + "ballast_density = 1025.0\ncompartment_size = 22.0")

@@ -52,6 +52,7 @@ def test_the_tower_has_the_frequency_of_openfast(result):
     assert tower_frequency(result.point) == pytest.approx(hull_frame.recorded_frequency(), rel=0.05)
 
 
+@pytest.mark.slow
 def test_the_deck_has_the_platform_and_the_frame(new, from_deck, result):
     platform, expected = from_deck.platform, new.platform.body
     assert platform.mass == pytest.approx(expected.mass, rel=1e-8)
@@ -70,6 +71,7 @@ def test_the_water_lifts_the_hull_by_its_displacement(new, result):
     assert result.statistics["HydroFzi"].mean == pytest.approx(buoyancy, rel=1e-3)
 
 
+@pytest.mark.slow
 def test_the_verdict_of_a_rigid_deck_adds_the_frame(new, result, tmp_path):
     rigid = written(new, new.model(replace(HULL_OPTIONS, hull_modes=0)), tmp_path / "rigid.fowt")
     assert rigid.hull is None
@@ -95,6 +97,7 @@ def test_the_bodies_of_openfast_add_up_to_the_hull(from_deck, result, tmp_path):
     assert moments[0] == pytest.approx(moments[1], rel=0.05)
 
 
+@pytest.mark.slow
 def test_the_margin_finds_a_stiff_tower_on_a_soft_hull(new):
     """The girders do most of the bending, so the tower sways nearly as a rigid one."""
     hull = replace(new.model(HULL_OPTIONS), dofs=(*PLATFORM_DOFS, "tower_fa1", "tower_ss1"))

@@ -144,6 +144,7 @@ def test_between_operating_points_matrices_lie_between():
             ten_megawatt(speed)
 
 
+@pytest.mark.slow
 def test_optima_of_the_source_have_their_mean_position():
     # at 11 m/s, tables 31, 34 and 38. Walls and ballast density are not in the source: 3 % of
     # pitch. The chain was chosen by table 32: 2 % of surge; the wire's weight in water follows from
@@ -163,6 +164,7 @@ def test_upscaled_semi_has_oc4s_surge_stiffness():
     assert upscaled_semi().at_rest.stiffness[0, 0] == pytest.approx(7.08e4, rel=1e-6)
 
 
+@pytest.mark.slow
 def test_a_written_study_is_the_same_system(tmp_path, database):
     semi = design()
     hydro = semi_hydro(semi, database=database)
@@ -206,6 +208,7 @@ def test_wind_outside_the_turbines_table_is_refused(tmp_path, database):
         fowtio.load(study)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["oc3_spar", "iti_barge", "mit_tlp"])
 def test_reference_studies_have_the_published_periods(tmp_path, name):
     case = fowtio.load(start_study(tmp_path / "study", name)[0])
@@ -217,6 +220,7 @@ def test_reference_studies_have_the_published_periods(tmp_path, name):
         assert periods[mode] == pytest.approx(published, rel=0.08), mode
 
 
+@pytest.mark.ci_cases("semi_10mw", "table38")
 @pytest.mark.parametrize("name", ["oc3_spar", "semi_10mw", "table38"])
 def test_a_copied_study_has_the_files_that_it_shares_with_other_examples(tmp_path, name):
     study = start_study(tmp_path / "study", name)[0]

@@ -131,7 +131,7 @@ def test_a_wide_thin_box_is_not_slender():
     assert [hull.is_slender(m) for m in hull.members] == [False, False, True]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_thin_heave_plate_has_the_added_mass_of_a_disc():
     """Lamb, Hydrodynamics, section 102: 8/3 ρ a³. The quick meshes are good to a few per cent."""
     hull = hull_of(
@@ -142,6 +142,7 @@ def test_a_thin_heave_plate_has_the_added_mass_of_a_disc():
     assert [m.axial_drag for m in hull.exposed_members] == [9.6, 0.0]
 
 
+@pytest.mark.ci_cases("False")
 @pytest.mark.extended
 @pytest.mark.parametrize("of_members", [True, False])
 def test_a_sheet_below_a_wide_column_keeps_its_added_mass(of_members):
@@ -183,7 +184,7 @@ def test_the_mesh_has_the_hydrostatics_and_the_symmetry_of_the_union(symmetry, a
     assert stiffness == pytest.approx(exact, abs=2e-3 * np.abs(exact).max())
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_spar_as_a_member_equals_the_family(tmp_path):
     tables = "[platform]\nballast_density = 2400.0\n[mooring]\n"
     family = 'kind = "spar"\nprofile = [[3.25, 0], [3.25, -4], [4.7, -12], [4.7, -120]]\n'
@@ -206,7 +207,7 @@ def test_a_spar_as_a_member_equals_the_family(tmp_path):
     )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_ballast_balances_a_turbine_on_any_column(tmp_path):
     """The masses in the columns cancel the moment of the turbine."""
     text = THREE_COLUMNS.replace('joint = "deck"', "joint = {radius = 46, azimuth = 60, z = 15}")

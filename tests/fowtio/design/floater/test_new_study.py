@@ -94,7 +94,7 @@ def test_natural_periods_are_those_reported(made, kind, mode, period, tolerance)
 
 
 @pytest.mark.parametrize("kind", DEPTHS)
-@pytest.mark.ci_cases("barge")
+@pytest.mark.slow
 def test_the_deck_gives_the_periods_and_statistics_of_its_model(made, kind):
     """The files have at least six digits, and the drag is iterated to 1e-4."""
     models = made[kind].model(), fowtio.build(made[kind].study)
@@ -109,9 +109,8 @@ def test_the_deck_gives_the_periods_and_statistics_of_its_model(made, kind):
     assert (np.abs(read.statistics.mean - direct.statistics.mean) <= 1e-3 * size).all()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TURBINE_NAMES)
-@pytest.mark.ci_cases("dtu10mw")
 def test_the_deck_has_the_turbine_of_its_model(tmp_path, name):
     """`read_turbine` reads single files, and assumes what the rest of an exported deck says."""
     write_examples(tmp_path)
@@ -130,6 +129,7 @@ def test_the_deck_has_the_turbine_of_its_model(tmp_path, name):
     assert fingerprint(controller) == fingerprint(direct.controller)
 
 
+@pytest.mark.slow
 def test_check_has_the_turbine_in_operation_as_it_runs(made):
     """In the turbulence of the states; the new study also has a storm of 40 m/s, where it is
     parked.
@@ -140,6 +140,7 @@ def test_check_has_the_turbine_in_operation_as_it_runs(made):
     assert {s.operation for s in states} == {p.operation for p in model.points}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("hull", "deck", "columns"),
     [("oc3_spar", "oc3_spar/input/oc3.fst", 1), ("oc4_bem", "oc4_deepcwind/input/oc4.fst", 4)],
@@ -234,6 +235,7 @@ def test_close_modes_of_a_spar_in_operation_are_all_found(made):
     assert (point.modes.damping_ratio[index] > 0).all()
 
 
+@pytest.mark.slow
 def test_legs_of_a_spar_keep_roll_stable_in_wind(tmp_path):
     """By the model of `fowtio run`, with another rotor (blades) than the legs are sized by.
 

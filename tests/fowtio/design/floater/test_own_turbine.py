@@ -180,7 +180,7 @@ def test_blades_that_stall_at_fine_pitch_are_pitched_in_high_wind():
     assert (np.diff(turbine.schedule.pitch[turbine.schedule.wind_speed > 13]) > 0).all()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.reference("decks")
 @pytest.mark.parametrize(
     "deck", ["fastv8_certtest/Test24.fst", "rtest5/5MW_TLP_DLL_WTurb_WavesIrr_WavesMulti/*.fst"]

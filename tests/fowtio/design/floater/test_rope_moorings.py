@@ -64,6 +64,7 @@ def test_the_proposal_meets_its_criteria(new):
     assert new_document(new).data["line_diameter"] == pytest.approx(1e3 * rope.diameter)
 
 
+@pytest.mark.slow
 def test_the_deck_has_the_ropes_and_floats_at_its_draft(new):
     model, proposed = fowtio.build(fowtio.load(new.study)), new.moorings.mooring
     for name in ("damping", "dynamic_stiffness", "stiffness_per_tension", "creep_damping"):

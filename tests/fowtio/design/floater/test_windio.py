@@ -146,7 +146,7 @@ def test_a_turbine_on_a_monopile_is_refused():
         read_hull(example("IEA-15-240-RWT"))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.reference("decks")
 def test_the_iea_22_mw_floater_is_that_of_its_deck(tmp_path):
     (deck,) = (SHARED / "decks" / "iea22_semi").glob("*/*.fst")

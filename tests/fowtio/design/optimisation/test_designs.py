@@ -87,7 +87,7 @@ def model():
         ("barge", {}),
     ],
 )
-@pytest.mark.ci_cases("tuscany-changes0", "spar-changes4")
+@pytest.mark.slow
 def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, changes):
     model = design_model(name, **changes)
     # The first design is compared; a second one makes the search use a batch where it can.
@@ -125,6 +125,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
     assert reported == pytest.approx(expected, rel=1e-3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("case", "line_dynamics"), [(RATED, True), (CALM, False)])
 def test_a_design_in_a_batch_equals_the_design_alone(case, line_dynamics):
     model = design_model(line_dynamics=line_dynamics)

@@ -40,7 +40,7 @@ def reference(model):
     return model.reference()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_study_of_the_guide_starts_at_its_hull():
     """Every variable has its value in the hull file within its bounds."""
     found = designs_of(fowtio.load_optimisation("three_columns"))

@@ -236,6 +236,7 @@ def run_once(tuscany, tmp_path_factory):
     return folder, optimise_study(small(tuscany), folder)
 
 
+@pytest.mark.slow
 def test_stages_build_on_each_other(run_once):
     _, result = run_once
     ultimate, pareto, fatigue = (result.stages[n] for n in ("ultimate", "pareto", "fatigue"))
@@ -250,6 +251,7 @@ def test_stages_build_on_each_other(run_once):
     assert cost == result.reference.value("cost")
 
 
+@pytest.mark.slow
 def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, monkeypatch):
     _, whole = run_once
     saves = []
@@ -282,6 +284,7 @@ def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, m
             )
 
 
+@pytest.mark.slow
 def test_a_finished_run_repeats_itself(tuscany, tmp_path):
     """The history then holds the neighbours of the front too, which the search itself has not seen:
     they must not change its picks.
@@ -297,6 +300,7 @@ def test_a_finished_run_repeats_itself(tuscany, tmp_path):
         assert (stage.archive.designs[stage.picks] == other.archive.designs[other.picks]).all()
 
 
+@pytest.mark.slow
 def test_a_history_of_another_study_is_refused(run_once, tuscany):
     folder, _ = run_once
     other = small(tuscany, years=20.0)
@@ -331,6 +335,7 @@ def assert_workers_change_nothing(study, mapper):
     assert np.array_equal(here, there)
 
 
+@pytest.mark.slow
 def test_processes_change_nothing_to_the_bit(tuscany):
     with workers(2) as mapper:
         assert_workers_change_nothing(tuscany, mapper)
@@ -431,6 +436,7 @@ def test_the_trade_off_of_the_thesis():
     assert change["moment", "fowtio"] == pytest.approx(12.9, abs=2.5)
 
 
+@pytest.mark.slow
 def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
     """Ranges to the power of the Wöhler exponent 4 add up by the share of the time."""
     study = replace(tuscany, bands=FEW, drag_model="relative")

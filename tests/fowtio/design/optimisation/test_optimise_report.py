@@ -126,6 +126,7 @@ def test_optima_table_holds_the_archive(result, findings):
         assert table.column("Cost")[row] == pytest.approx(cost, rel=1e-9)
 
 
+@pytest.mark.slow
 def test_the_terminal_shows_every_optimum_and_what_it_lacks(result, findings, capsys):
     print_document(optimisation_document(result, findings))
     printed = capsys.readouterr().out
@@ -264,6 +265,7 @@ def numbers(node, key=""):
         yield key, node
 
 
+@pytest.mark.slow
 def test_json_has_units_for_all_numbers(result, findings, tmp_path):
     out = plain(optimisation_document(result, findings))
     json.dumps(out, allow_nan=False)
@@ -302,6 +304,7 @@ def test_cost_items_sum_to_the_cost(result, findings):
     )
 
 
+@pytest.mark.slow
 def test_every_design_of_a_small_space(grid_result, tmp_path, capsys):
     findings = findings_of(grid_result)
     files = write_document(
@@ -325,6 +328,7 @@ def test_every_design_of_a_small_space(grid_result, tmp_path, capsys):
     assert all(f"\n{title}\n" in shown for title in titles)
 
 
+@pytest.mark.slow
 def test_a_published_design_is_completed_by_the_space(grid_result):
     """What a publication leaves open is what the space holds: the reference's anchor radius, lines
     of the reference's surge stiffness.
@@ -359,6 +363,7 @@ def test_two_objectives_alone_without_picks(tmp_path):
     assert "f1" not in [c.name for c in table.columns]
 
 
+@pytest.mark.slow
 def test_without_figures(grid_result, tmp_path):
     files = write_document(
         optimisation_document(grid_result, findings_of(grid_result)),
@@ -368,6 +373,7 @@ def test_without_figures(grid_result, tmp_path):
     assert sorted(f.name for f in files) == ["optimisation.html", "optimisation.xlsx"]
 
 
+@pytest.mark.slow
 def test_an_incomplete_fatigue_table_is_reported(result, findings):
     def codes(probabilities):
         changed = replace(result, study=replace(result.study, probabilities=probabilities))

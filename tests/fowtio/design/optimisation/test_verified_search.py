@@ -193,7 +193,7 @@ def reported(folder):
     return re.findall(r'class="verdict (\w+)"', page), page, cells
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_search_that_is_interrupted_at_once_has_a_report(cli, small_study, tmp_path, monkeypatch):
     monkeypatch.setattr("fowtio.design.optimisation.rounds.evaluate", interrupt)
     assert cli("optimise", small_study, "-o", tmp_path / "out", "--jobs", 1).code == 130

@@ -132,7 +132,7 @@ def test_wrong_targets(model, arguments, message):
         fowtio.tune(model, **arguments)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_gains_that_let_the_rotor_run_away_miss_the_limit(oc4_folder):
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     tuning = fowtio.tune(model, omega=0.02, zeta=0.7, cases=["op18"])
@@ -140,7 +140,7 @@ def test_gains_that_let_the_rotor_run_away_miss_the_limit(oc4_folder):
     assert tuning.after.overspeed == np.inf
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_on_a_fixed_foundation_the_rotor_speed_has_the_targets(model):
     """The schedule fits the sensitivities of the table by straight lines, and omits the filters."""
     study = model.source.study

@@ -78,7 +78,7 @@ def test_modes_gives_the_closed_loop_poles(model):
     assert (2 * np.pi / mode.period, mode.damping_ratio) == pytest.approx(poles["pitch"])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("factor", "period", "damping"),
     [(0.8 * 1.651, 27.712, 0.01518), (1.25 * 1.651, 27.282, -0.00988)],
@@ -108,7 +108,7 @@ def test_an_unstable_pole_gives_a_negative_margin(model, wind, gains, mode):
     assert abs(trial.poles[0]["rotor_speed"][1]) < 10
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_narrow_resonance_is_resolved(oc4_folder):
     """Without drag, the surge of the barge has a damping of a few tenths of a per cent."""
     barge = fowtio.load(oc4_folder.parent / "scorecard" / "barge_5mw" / "study.fowt")
@@ -125,7 +125,7 @@ def test_below_rated_wind_speed_there_is_no_loop(model):
         fowtio.tune(model, search=False, wind_speeds=[8.0])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_gain_margin_puts_a_pole_on_the_imaginary_axis(model):
     """The margin follows from the frequency response, and the poles from a state matrix."""
     factor = at_15(model, "waves")[0].gain_margin

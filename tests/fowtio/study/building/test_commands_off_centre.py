@@ -92,6 +92,7 @@ def test_period_with_infinite_frequency_added_mass(tmp_path):
     assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=1e-6)
 
 
+@pytest.mark.slow
 def test_fmu_with_locked_motions(tmp_path, cli):
     cli("fmu", write_deck(tmp_path, ed=VARIANTS["locked"]["ed"]), "-o", tmp_path / "locked.fmu")
     series = fmpy.simulate_fmu(

@@ -59,7 +59,7 @@ def test_pitch_and_yaw_are_coupled_by_the_angular_momentum(oc4_folder, study):
     assert coupling == pytest.approx(momentum * np.cos(np.radians(5)) * np.array([1, -1]), rel=0.01)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_study_keeps_the_rotor_of_its_deck_unless_a_row_gives_another(cli, tmp_path):
     write_deck(tmp_path, ed={"RotSpeed": 12.125})
     study = tmp_path / "study.fowt"

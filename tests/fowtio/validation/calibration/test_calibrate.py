@@ -48,7 +48,7 @@ def study(oc4_folder, tmp_path):
     return write
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_path):
     options = ["--on", "*surge*", "--on", "*heave*", "--json", "--no-figures"]
     options += ["-o", str(tmp_path / "out put")]
@@ -82,7 +82,7 @@ PtfmPitch "{0}/reference/decay_pitch.outb" 0.001
     assert "Fitted channels that fail" not in printed
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_quadratic_damping_replaces_the_heave_plates(study):
     """ρ AxCd A / 4 of three plates of 24 m; the braces add a little."""
     path = study("1 NCoef\nCoefficient Value Fit\nAxCd 0 False\n" + DECAYS)

@@ -66,7 +66,7 @@ def test_drag_by_depth_in_a_current(oc4):
     assert not warnings(results)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_filter_of_the_end_drag(oc4):
     plain, filtered = (oc4(plates(o), WaveHs=6, WaveTp=17) for o in ("", "0 0.07 0.5"))
     ratio = statistic(filtered, "PtfmHeave") / statistic(plain, "PtfmHeave")
@@ -87,9 +87,8 @@ def test_regular_wave_at_the_heave_resonance(oc4):
     assert "regular_wave" not in warnings(results)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("options", "current"), [("", 1.0), ("1 0.07 0.5", 0.0)])
-@pytest.mark.ci_cases("-1.0")
 def test_slow_motions_by_asymmetric_drag(oc4, options, current):
     results = oc4(plates(options), WaveHs=8, WaveTp=10, CurrMod=1, CurrDIV=current)
     omega, channels = 2 * np.pi * np.fft.rfftfreq(2**15), ["PtfmSurge", "PtfmHeave", "PtfmPitch"]
