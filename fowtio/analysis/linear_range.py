@@ -27,6 +27,8 @@ _VARYING = 1 / 3  # of those limits; the nonlinear terms of a smaller deviation 
 # 7 % too large for the DTU 10 MW turbine of the validation, whose ratio is 3.
 _STIFFENING = 3.9
 _SKEWED_TENSION = 2 / 3  # skewness; above it, linear DELs are about a tenth too low
+# The expected extremes fail beyond this skewness. At 2.1, a maximum was 18 % too high.
+_SKEWED_EXTREMES = 1.5
 
 
 def nonlinearities(
@@ -104,15 +106,16 @@ def _taut_lines(result: CaseSolution) -> Iterator[Nonlinearity]:
     shortfall = tension_shortfall(mooring, restoring, tensions, dynamic=is_dynamic)
     # In operation, a few large offsets can dominate the damage. The linear DEL lacks that if the
     # line causes most of the skewness, rather than the thrust.
-    skewness = tensions.skewness * (result.rotor_simulation is not None)
-    if skewness.max() > _SKEWED_TENSION:
+    skewness = tensions.skewness
+    limit = _SKEWED_EXTREMES if result.rotor_simulation is None else _SKEWED_TENSION
+    if skewness.max() > limit:
         outputs = result.point.outputs.select(upper)
         of_line, _ = channel_shape(outputs, result.response, tensions.std**2)
         skewness = np.where(of_line > skewness / 2, skewness, 0.0)
     softer, stiffer = stiffness_range(mooring, restoring).T
     if shortfall.max() > WARNING_EFFECT:
         cause = f"line {mooring.line_names[shortfall.argmax()]} is pulled taut"
-    elif skewness.max() > _SKEWED_TENSION:
+    elif skewness.max() > limit:
         cause = f"line {mooring.line_names[skewness.argmax()]} stiffens in a few large offsets"
     elif (stiffer > _STIFFENING * softer).any():
         cause = "the stiffness of the moorings changes greatly with the offset"

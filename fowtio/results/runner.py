@@ -219,12 +219,12 @@ def solve_jobs(
     places = []  # of each task: the number of its job, and the indices of the cases of each group
     for number, job in enumerate(jobs):
         of_job = []
-        for k, indices in enumerate(_grouped(job.cases, reducer.max_cases)):
+        for indices in _grouped(job.cases, reducer.max_cases):
             groups = [[job.cases[index] for index in group] for group in indices]
-            of_job.append((groups, k == 0))
+            of_job.append(groups)
             places.append((number, indices))
         files += work.files(of_job, job.model, job.settings, job.errors, reducer)
-        tasks += (_CaseTask(job._replace(cases=()), *task) for task in of_job)
+        tasks += (_CaseTask(job._replace(cases=()), groups) for groups in of_job)
 
     classes = {**reducer.classes, **by_name(SolvedPoint, CaseOutcome, Alert)}
 
@@ -253,11 +253,10 @@ def solve_jobs(
 
 
 class _CaseTask(NamedTuple):
-    """Groups of load cases, each at one operating point. The first may have the lowest wind."""
+    """Groups of load cases, each at one operating point."""
 
     job: CaseJob
     groups: list[list[LoadCase]]
-    has_lowest_wind: bool
 
     @property
     def effort(self) -> float:
@@ -297,12 +296,12 @@ def _solve_task(reducer: Reducer, for_file: bool, task: _CaseTask) -> Any:
     """Return a `SolvedPoint` for each group of a task, packed if they go into a file."""
     points = []
     with prefixed(task.job.label):
-        for k, group in enumerate(task.groups):
+        for group in task.groups:
             job = task.job._replace(cases=group)
             if group[0].shutdown:
                 points.append(_solve_shutdowns(job, reducer))
             else:
-                points.append(_solve_point(job, reducer, task.has_lowest_wind and k == 0))
+                points.append(_solve_point(job, reducer))
     return pack(points) if for_file else points
 
 
@@ -317,7 +316,7 @@ def _solve_shutdowns(job: CaseJob, reducer: Reducer) -> SolvedPoint:
     return SolvedPoint(tuple(outcomes))
 
 
-def _solve_point(job: CaseJob, reducer: Reducer, has_lowest_wind: bool) -> SolvedPoint:
+def _solve_point(job: CaseJob, reducer: Reducer) -> SolvedPoint:
     """Check and solve the load cases of one operating point."""
     model, cases, settings = job.model, job.cases, job.settings
     outcomes: dict[LoadCase, CaseOutcome] = {}
@@ -332,7 +331,7 @@ def _solve_point(job: CaseJob, reducer: Reducer, has_lowest_wind: bool) -> Solve
 
     try:
         at_point = assemble_model(model, valid, settings)
-        alerts = point_alerts(model, valid, at_point.points, settings, lowest_wind=has_lowest_wind)
+        alerts = point_alerts(model, valid, at_point.points, settings)
         before = {case: tuple(case_alerts(model, case, settings)) for case in valid}
     except FAILURES as error:
         return SolvedPoint(tuple(outcomes.get(case, CaseOutcome.failed(error)) for case in cases))

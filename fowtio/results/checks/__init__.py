@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from fowtio.alerts import INFO, Alert, by_severity, first_few, note, require_plausible
-from fowtio.analysis.load_case import LoadCase, Operation
+from fowtio.analysis.load_case import LoadCase, Operation, water_labels
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
@@ -110,25 +110,16 @@ def _alerts_of_model_alone(model: Model) -> tuple[tuple[Alert, ...], tuple[Alert
 
 
 def point_alerts(
-    model: Model,
-    cases: Sequence[LoadCase],
-    points: Sequence[OperatingPoint],
-    settings: Settings,
-    *,
-    lowest_wind: bool = True,
+    model: Model, cases: Sequence[LoadCase], points: Sequence[OperatingPoint], settings: Settings
 ) -> list[Alert]:
-    """Run the checks of the operating points of load cases, given in ascending order of wind.
-
-    `lowest_wind` says whether the `points` include the lowest wind speed of the study, at which
-    some checks run once.
-    """
+    """Run the checks of the operating points of load cases."""
     alerts = run_checks("settings", (settings, points), cases=())
-    if points and lowest_wind:
-        alerts += run_checks("lowest_wind", (model, points[0]), cases=())
     case_names: dict[Operation, list[str]] = {}
     for case in cases:
         case_names.setdefault(case.operation, []).append(case.name)
     for point in points:
+        if not (point.wind_speed or water_labels(point.operation, model.current)):
+            alerts += run_checks("calm", (model, point), cases=())
         alerts += run_checks(
             "point", (model, point), case_names.get(point.operation, [point.label])
         )

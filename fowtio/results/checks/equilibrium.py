@@ -201,17 +201,17 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 
 @check(
-    "lowest_wind",
+    "calm",
     "published_period",
     "Check mass and stiffness of this mode, and its row in table PUBLISHED PERIODS.",
 )
 def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report natural periods that differ from the study's published ones by more than 10 %.
 
-    The reference studies are within 8 % of what is published, which holds without wind.
+    The reference studies are within 8 % of what is published.
     """
     source = source_of(model)
-    if source is None or point.wind_speed > 0:
+    if source is None:
         return
     modes = point.modes
     for name, period in source.study.published:
@@ -234,6 +234,7 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
                 name,
                 f"The model may not be the published floater: its natural period in {name} is"
                 f" {ours:.4g} s, whereas the published period is {period:g} s.",
+                size=abs(ours / period - 1),
             )
 
 

@@ -71,7 +71,7 @@ CHECKS: dict[str, list[PlausibilityCheck]] = {  # by subject, with the arguments
     "hydrodyn": [],  # model, the HydroDyn file that it was read from
     "site": [],  # model, site
     "settings": [],  # settings, operating points
-    "lowest_wind": [],  # model, operating point with the lowest wind speed
+    "calm": [],  # model, operating point without wind, current and tide
     "point": [],  # model, operating point
     "cases": [],  # model, all load cases
     "case": [],  # model, load case

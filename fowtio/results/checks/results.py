@@ -24,7 +24,13 @@ from fowtio.study.building.source import source_of
 from fowtio_model.conventions import dof_unit
 from fowtio_model.hydro.drag.forces import MorisonDrag
 from fowtio_model.loads.channels import channel_transfer
-from fowtio_model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
+from fowtio_model.loads.extremes import (
+    exceedance,
+    gaussian_amplitude,
+    hermite_ratio,
+    peak_factor,
+    upcrossing_rate,
+)
 from fowtio_model.loads.fatigue import stress_moments
 from fowtio_model.loads.point_channels import air_gap_outputs
 from fowtio_model.loads.statistics import Statistics
@@ -323,6 +329,8 @@ def _slack_amplitudes(
     lines = [s.index(name) for name in upper_tensions(mooring, s.names)]
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
     # A line goes slack when the amplitude of its tension exceeds the mean. That amplitude is
-    # converted to the equally probable one of a Gaussian tension.
-    amplitude = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
+    # converted to the equally probable one of a Gaussian tension, as for the expected minimum.
+    level = peak_factor(s.rate[lines], s.duration)
+    lower_tail = hermite_ratio(level, -s.skewness[lines], s.kurtosis[lines])
+    amplitude = gaussian_amplitude(np.maximum(mean, 0.0) / lower_tail, std, s.nonlinearity[lines])
     return amplitude / np.where(std > 0, std, 1.0), 1 / np.where(std > 0, period, np.inf)

@@ -186,6 +186,19 @@ def test_a_skewed_tension_counts_only_if_the_line_causes_that(floater, wind, is_
     assert ("taut_line" in codes(results, "warning")) == is_taut
 
 
+@pytest.mark.extended
+def test_a_very_skewed_tension_in_a_storm_needs_records_and_is_not_slack(oc4):
+    """A symmetric tension with this mean and σ would reach zero, but a windward chain does not."""
+    sea = fowtio.SeaState(significant_height=15.0, peak_period=17.0, heading=np.radians(20))
+    current = fowtio.Current(sub_surface=2.4)
+    case = fowtio.LoadCase(name="storm", wind_speed=0, turbulence=None, sea=sea, current=current)
+    results = fowtio.analyse(oc4.model, [case], oc4.settings.linear)
+    tension = results[0].statistics["T[2]"]
+    assert tension.mean < 3.3 * tension.std
+    assert tension.skewness > 1.5
+    assert codes(results, "warning") & {"taut_line", "slack_line"} == {"taut_line"}
+
+
 @pytest.mark.slow
 def test_the_barges_storm_has_the_loads_of_openfast():
     """Yaw turns the roll into fore-aft loads, and the roll stalls the feathered blades.
