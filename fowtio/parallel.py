@@ -14,7 +14,7 @@ from functools import partial
 from multiprocessing import parent_process
 from pathlib import Path
 from queue import SimpleQueue
-from threading import current_thread, main_thread
+from threading import Thread, current_thread, main_thread
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -30,7 +30,7 @@ _MOST_THREADS = 4  # more would wait for Python between the calls of compiled co
 _WORKER_START = 2.0  # s, in which a new process imports fowtio and loads its compiled code
 _HANDING_OVER = 0.2  # s, in which a task reaches a running process and its result returns
 _WORKER_MEMORY = 1.5e9  # bytes that are allowed for each process
-_LONGEST_IDLE = 300  # s, after which a helper ends, so that none outlives a killed command
+_LONGEST_IDLE = 300  # s, after which a helper ends; on Windows it does not notice a killed parent
 _SINGLE_THREADED = dict.fromkeys(
     ("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS", "VECLIB_MAXIMUM_THREADS"), "1"
 )
@@ -93,8 +93,26 @@ def workers(
         with _safe_path(), closing(_Helpers()) as helpers:
             yield partial(run_tasks, spread=helpers.spread)
     else:
-        with _safe_path(), joblib.parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
+        with (
+            _safe_path(),
+            joblib.parallel_config(
+                "loky", n_jobs=jobs, inner_max_num_threads=1, initializer=_end_with_parent
+            ),
+        ):
             yield run_tasks
+
+
+def _end_with_parent() -> None:
+    """End this worker soon after the process that started it, even if that was killed."""
+
+    def watch(parent: int | None) -> None:
+        while os.getppid() == parent:
+            time.sleep(1.0)
+        os._exit(1)
+
+    # On Windows, the launcher of a virtual environment can stand between both processes.
+    if os.name == "posix" and (parent := parent_process()):
+        Thread(target=watch, args=[parent.pid], daemon=True).start()
 
 
 @contextmanager
@@ -167,7 +185,7 @@ class _Helpers:
             self.close()
             self._count = helpers
             self._pool = joblib.externals.loky.ProcessPoolExecutor(
-                helpers, timeout=_LONGEST_IDLE, env=_SINGLE_THREADED
+                helpers, timeout=_LONGEST_IDLE, initializer=_end_with_parent, env=_SINGLE_THREADED
             )
         waiting, pool = deque(tasks), self._pool
         finished: SimpleQueue[Future] = SimpleQueue()

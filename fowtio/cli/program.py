@@ -29,7 +29,7 @@ JOBS = {
     "Design a hull and tune its controller": ("bem", "optimise", "tune"),
     "Export for co-simulation and control design": ("fmu", "statespace"),
 }
-_RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise")
+_RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise", "run")
 _LESS_MEMORY = {
     "run": "use fewer frequencies (NFreq), POINTS or VARIANTS, or split the study",
     "simulate": "use a shorter --duration or record of waves, or a longer --step",

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from fowtio.alerts import ERROR
 from fowtio.atomic import path_inside, write_file
 from fowtio.errors import OutputError
 from fowtio.parallel import run_here
@@ -149,13 +150,16 @@ def _write_sheets(document: Document, path: Path) -> None:
         rows = (tuple(shorten(x) if isinstance(x, str) else x for x in row) for row in table.rows)
         return replace(table, rows=tuple(rows), note=shorten(table.note))
 
-    sheets = [
-        (
-            name,
-            content if isinstance(content, Numbers) else list(map(relative, filter(None, content))),
-        )
-        for name, content in document.sheets
-    ]
+    # The first sheet says why results are missing.
+    reasons = tuple((alert.message,) for alert in document.alerts if alert.severity == ERROR)
+    errors = Table(name="errors", title="Errors", columns=columns("Error"), rows=reasons)
+    sheets: list[tuple[str, Sequence[Table] | Numbers]] = []
+    for name, content in document.sheets:
+        if isinstance(content, Numbers):
+            sheets.append((name, content))
+        else:
+            tables = [*content, errors] if reasons and not sheets else content
+            sheets.append((name, list(map(relative, filter(None, tables)))))
     sheets.append(("Provenance", _provenance_tables(document.provenance)))
     write_workbook(path, [(name, content) for name, content in sheets if content], document.title)
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.alerts import has_errors, with_count
+from fowtio.alerts import with_count
 from fowtio.atomic import path_inside, require_writable, safe_name
 from fowtio.cache import content_key, unfinished_folder
 from fowtio.capacity import require_capacity
@@ -21,7 +21,7 @@ from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, joined, marked
 from fowtio.results.analysis import StudyModel, build
 from fowtio.results.collect import Keep, collect_results, solve_study
-from fowtio.results.explorer.page import write_explorer
+from fowtio.results.explorer.page import explore_designs
 from fowtio.results.farm import run_farm
 from fowtio.results.inputs import provenance_of
 from fowtio.results.key_figures import governing_figures
@@ -144,8 +144,8 @@ def _run(study: Study, folder: Path, options: RunOptions, run: Callable[..., lis
             return document
         if options.sensitivities:
             document = with_sensitivities(document, _sensitivities(results, work))
-        if options.figures and not has_errors(results.alerts):
-            explorer = {EXPLORER: partial(write_explorer, [results], brief=True)}
+        if options.figures:
+            explorer = {EXPLORER: partial(explore_designs, [results], work=work, brief=True)}
             document = replace(document, attachments={**document.attachments, **explorer})
         return _written(document, folder, options, run)
 

@@ -1,6 +1,8 @@
 """Threads share the cores, but a worker starts none."""
 
 import os
+import subprocess
+import sys
 import time
 from threading import get_ident
 
@@ -46,3 +48,19 @@ def test_this_process_shares_its_tasks_with_helpers_that_stay():
         for numbers in ([0, 1], [1, 0]):
             with pytest.raises(ZeroDivisionError):
                 run(task, numbers, efforts=[9.0, 9.0])
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(os.name != "posix" or os.process_cpu_count() < 2, reason="needs POSIX signals")
+@pytest.mark.parametrize("jobs", [2, None])
+def test_workers_end_with_a_killed_command(jobs):
+    """The output stays open as long as any worker lives."""
+    program = (
+        "import os, time; from fowtio.parallel import workers; command = os.getpid()\n"
+        "def task(_): os.getpid() == command or os.kill(command, 9); time.sleep(200)\n"
+        f"with workers({jobs}) as run: run(task, [1, 2], efforts=[9, 9])"
+    )
+    assert (
+        subprocess.run([sys.executable, "-c", program], capture_output=True, timeout=100).returncode
+        == -9
+    )

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from openpyxl import load_workbook
 
 import fowtio
 from fowtio import parallel
@@ -48,6 +49,19 @@ def test_a_failed_load_case_leaves_the_others_in_python(study, caplog):
         fowtio.analyse(model, [gale])
 
 
+@pytest.mark.parametrize(("period", "expected"), [(113, []), (90, [()])])
+@pytest.mark.extended
+def test_published_periods_hold_without_a_current_in_any_order(study, period, expected):
+    """The deck's surge period is 113 s, and a current of 1.5 m/s shortens it to 90 s."""
+    tide, table = (
+        "tide 0 none 2 9 1.5\n",
+        f"--- PUBLISHED PERIODS ---\nMode Period\nsurge {period}\n",
+    )
+    for rows in (tide + SEA, SEA + tide):
+        alerts = fowtio.analyse(fowtio.build(study(rows + table))).alerts
+        assert [a.states for a in alerts if a.code == "published_period"] == expected
+
+
 def test_a_heading_without_coefficients_fails_only_its_load_case(oc4):
     hydro = oc4.model.hydro
     ahead = np.abs(hydro.heading) < 0.6
@@ -63,7 +77,7 @@ def test_a_heading_without_coefficients_fails_only_its_load_case(oc4):
 def test_every_command_names_a_failed_load_case_and_keeps_the_others(study, cli, tmp_path):
     both, sound = study(SEA + GALE), study(SEA + GALE.replace("50", "0"), "sound")
     for command, file in (
-        (["run", both, "--no-figures"], "results.nc"),
+        (["run", both], "explorer.html"),
         (["run", both, "--explore"], "explorer.html"),
         (["compare", sound, both, "--no-figures"], "comparison.xlsx"),
         (["compare", sound, tmp_path / "0", "--no-figures"], "comparison.xlsx"),
@@ -76,6 +90,8 @@ def test_every_command_names_a_failed_load_case_and_keeps_the_others(study, cli,
         (error,) = (a for a in json.loads(done.out)["alerts"] if a["severity"] == "error")
         assert (error["code"], error["states"]) == ("failed_load_case", ["gale"])
         assert (folder / file).is_file()
+        for book in folder.glob("*.xlsx"):
+            assert "'gale' has no result" in str(list(load_workbook(book).worksheets[0].values))
 
 
 @pytest.mark.extended
