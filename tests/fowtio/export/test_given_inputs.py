@@ -12,6 +12,7 @@ from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import FmuTables, ValidRange
 from fowtio.validation.fmu.comparison import simulate_fmu
+from fowtio_model.environment.sea import SeaState
 from tests.support.fmu_samples import (
     DRIFT_PER_WIND,
     MASS,
@@ -193,3 +194,26 @@ def test_turbulence_is_averaged_over_the_rotor(in_waves, speed):
     wind = speed * (1 + 0.1 * wind / wind.std())
     # Only the last of the 6001 samples differs: it repeats the first.
     assert _rotor_wind(in_waves, wind).std() == pytest.approx(ROTOR_GAIN * wind.std(), rel=1e-3)
+
+
+def test_an_importer_that_writes_the_start_value_of_the_wind_keeps_the_turbulence(turbulent):
+    with Runner(turbulent) as runner:
+        untouched, written = (
+            runner.run(100, 0.1, inputs, ["Wind.HubSpeed"])
+            for inputs in ({}, {"Wind.Speed": runner.constant("Wind.Speed")})
+        )
+    np.testing.assert_array_equal(written, untouched)
+
+
+@pytest.mark.parametrize(
+    ("height", "period", "in_range"), [(1.4, 11.0, 1), (1.6, 10.0, 0), (1.0, 12.0, 0)]
+)
+def test_the_status_allows_a_factor_of_1_5_in_hs_and_1_15_in_tp(tmp_path, height, period, in_range):
+    tables = scheduled(any_sea=False).tables
+    exported = SeaState(significant_height=1.0, peak_period=10.0)
+    sea = replace(tables.sea, start=(exported, tables.sea.start[1]))
+    tables = FmuTables(sea=sea, valid_range=tables.valid_range)
+    description = make(loaded_oscillator(10.0), "Sea", wind_speed=(10.0,), tables=tables, inputs=[])
+    with Runner(write_fmu(description, tmp_path / "sea.fmu")) as runner:
+        status = runner.run(0, 0.1, {}, ["Status.InRange"], {"Sea.Hs": height, "Sea.Tp": period})
+    assert status.item() == in_range

@@ -17,6 +17,7 @@ from fmpy.simulation import instantiate_fmu
 
 from fowtio.errors import ModelError, install_hint
 from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.description import describe
 from fowtio.export.fmu.runtime import binary
 from fowtio.export.fmu.runtime.arrays import DATA_FILE, model_arrays, pack_arrays
 from fowtio.export.fmu.simulation.runner import Runner
@@ -373,3 +374,28 @@ def test_fmi3_returns_its_start_values_before_the_initialisation(interface, tmp_
     fmu.reset()
     assert {name: get(name) for name in starts} == starts
     fmu.freeInstance()
+
+
+@pytest.mark.parametrize(
+    ("zetas", "before", "after"), [((0, 0, 0.5), 16, 9), ((0.5, 0, 0), 12, 19)]
+)
+def test_a_new_operating_point_continues_the_motion_of_its_neighbour(
+    tmp_path, zetas, before, after
+):
+    """The point in the middle is undamped, and the motion of the far one has decayed."""
+    speeds = 10.0, 14.0, 18.0
+    calm = {
+        "inputs": ("wind",),
+        "input_units": ("m/s",),
+        "b": np.zeros((2, 1)),
+        "d": np.zeros((3, 1)),
+    }
+    spaces = (
+        replace(oscillator(zeta=zeta), start=np.array([speed]), **calm)
+        for speed, zeta in zip(speeds, zetas, strict=True)
+    )
+    description = describe(*spaces, identifier="Three", wind_speed=speeds, model_exchange=False)
+    wind = {"Wind.Speed": np.repeat([before, after], [500, 2501])}
+    with Runner(write_fmu(description, tmp_path / "three.fmu")) as runner:
+        position = runner.run(3000, 0.1, wind, ["Position"], {"Initial.Position": 1.0})
+    assert np.ptp(position[-100:]) / 2 == pytest.approx(1.0, rel=0.01)

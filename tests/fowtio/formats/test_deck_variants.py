@@ -14,6 +14,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.deck.seastate import read_seastate
+from fowtio.formats.deck.turbine.condition import locked_azimuth
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
 from fowtio.openfast.version5 import is_version_5, write_version_5
@@ -489,3 +490,12 @@ def test_a_floater_without_degrees_of_freedom_is_held(fst):
         parked=Parked(idling=True),
     )
     assert fowtio.analyse(model, [idling])[0].statistics.select(["PtfmSurge"]).std == 0
+
+
+def test_the_azimuth_of_a_locked_rotor_counts_from_the_upright_blade(oc4_folder, tmp_path):
+    """ElastoDyn's AzimB1Up is the Azimuth at which blade 1 points up."""
+    text = (oc4_folder / "input" / "ElastoDyn.dat").read_text()
+    for name, value in {"GenDOF": False, "RotSpeed": 0, "Azimuth": 70, "AzimB1Up": 40}.items():
+        text = re.sub(rf"(?m)^ *\S+( +{name} )", rf"{value}\1", text, count=1)
+    (tmp_path / "ElastoDyn.dat").write_text(text)
+    assert locked_azimuth(read_input(tmp_path / "ElastoDyn.dat")) == pytest.approx(np.radians(30))

@@ -141,3 +141,15 @@ def test_the_first_page_lists_the_basis_with_its_sources(lifetime):
     assert basis.summary in document.summary
     assert "Design basis" in dict(document.sheets)
     assert "wind on the hull" in document.data["not_checked"]
+
+
+def test_the_members_have_the_strength_that_the_manual_gives():
+    assert fowtio.FatigueSettings().member_strength == pytest.approx(355e6 / 1.15)
+
+
+@pytest.mark.extended
+def test_the_loads_at_a_site_without_current_have_none(model):
+    still = replace(SITE, extreme_current=0.0)
+    settings = fowtio.FatigueSettings(as_is=True)
+    cases = fowtio.fatigue_study(model, still, cases=[STORM], settings=settings).loads.cases
+    assert all(case.current is None or case.current.still for case in cases)

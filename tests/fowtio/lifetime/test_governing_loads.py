@@ -1,6 +1,7 @@
 """No solved load case exceeds the design extremes, and a known deficit prevents a pass."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import numpy as np
 import pandas as pd
@@ -8,7 +9,9 @@ import pytest
 
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, INFO, PASSED, WARNING, Alert
+from fowtio.analysis.load_case import Shutdown
 from fowtio.lifetime.design_cases import site_load_cases
+from fowtio.lifetime.extremes.fatigue_extremes import missing_design_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
@@ -278,3 +281,18 @@ def test_a_record_without_times_is_fitted(cli, tmp_path):
     result = cli("contour", tmp_path / "waves.csv", *site, "--json", "-o", tmp_path / "out")
     assert result.code == 0
     assert "the record has no time step" in result.out
+
+
+@pytest.mark.parametrize(("shutdown", "is_missing"), [(None, False), (Shutdown(0.1), True)])
+def test_a_shutdown_does_not_stand_for_the_design_cases_of_power_production(shutdown, is_missing):
+    loads = SimpleNamespace(
+        has_design_cases=True, cases=[RATED, replace(SEVERE, shutdown=shutdown)]
+    )
+    design = SimpleNamespace(governing_extremes={"TwrBsMyt": SimpleNamespace(case=RATED)})
+    assert bool(list(missing_design_cases(loads, design))) == is_missing
+
+
+def test_the_drag_of_the_tower_reaches_lines_and_air_gap_through_the_offset():
+    (deficit,) = (deficit for deficit in DEFICITS if deficit.name == "no tower drag")
+    channels = ("PtfmSurge", "T[1]", "RelElev1", "TwrBsMyt", "RootMyb1")
+    assert list(map(deficit.in_extreme, channels)) == [True, True, True, True, False]

@@ -112,3 +112,9 @@ def test_ticks_follow_the_limits_that_a_user_sets():
     (ax,) = chart_figure(Chart(panels=[single_panel("", [curve], frequency_axis(0.01, 1))])).axes
     ax.set_xlim(0.11, 0.19)
     assert [text.get_text() for text in ax.get_xticklabels()] == ["0.12", "0.14", "0.16", "0.18"]
+
+
+@pytest.mark.parametrize("high", [0.012, 0.7, 1.2, 2.3, 12.0, 45.0, 120.0])
+def test_the_text_of_a_tick_is_its_value(high):
+    ticks = Axis(low=0.0, high=high).ticks(5)
+    assert [float(text) for _, text in ticks] == pytest.approx([value for value, _ in ticks])

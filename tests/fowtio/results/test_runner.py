@@ -9,6 +9,7 @@ from openpyxl import load_workbook
 
 import fowtio
 from fowtio import parallel
+from fowtio.alerts import Alert
 from fowtio.errors import CaseError, ModelError
 from fowtio.results import runner
 from fowtio.results.explorer.page import write_explorer
@@ -195,3 +196,13 @@ def test_the_explorer_joins_a_run_and_leaves_with_it(study, cli, tmp_path, monke
         present.append({path.name for path in (tmp_path / "out").iterdir()})
     assert present[0] | {"explorer.html"} == present[1]
     assert present[0] == present[2]
+
+
+def test_an_alert_without_load_cases_concerns_each_result(oc4_results):
+    of_all = Alert(severity="warning", code="balance", message="It concerns the model.")
+    of_storm = replace(of_all, states=("storm",))
+    results = oc4_results.with_alerts([of_all, of_storm])
+    assert (results["white_noise"].alerts, results["storm"].alerts) == (
+        (of_all,),
+        (of_all, of_storm),
+    )

@@ -2,6 +2,8 @@
 code.
 """
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 from hypothesis import given, settings
@@ -375,3 +377,10 @@ def _distance(line, point) -> float:
         1,
     )
     return float(np.linalg.norm(point - line[:-1] - share[:, None] * along, axis=1).min())
+
+
+@pytest.mark.parametrize("is_unknown", [False, True])
+def test_every_wind_speed_has_the_whole_contour_if_the_dependence_is_unknown(is_unknown):
+    surface = np.log(iform_surface(replace(NORMAL, unknown_dependence=is_unknown), 3.0, 7))
+    wind, radius = surface[..., 0], np.linalg.norm(surface[..., 1:], axis=-1)
+    assert radius**2 == pytest.approx(9.0 - (0 * wind if is_unknown else wind**2), abs=1e-9)

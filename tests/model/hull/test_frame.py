@@ -16,7 +16,7 @@ from fowtio_model.dynamics.rigid_body import RigidBody, joined
 from fowtio_model.hull.elastic import AttachedMass, ElasticHull, SectionLoad
 from fowtio_model.hull.frame import Beam, BeamFrame, beam_axes
 from fowtio_model.hull.loads import HullLoads
-from fowtio_model.hull.sections import BeamSection, rigid_section, tube_section
+from fowtio_model.hull.sections import BeamSection, box_section, rigid_section, tube_section
 from fowtio_model.hull.stress import stress_channels
 from fowtio_model.hydro.coefficients import of_members
 from fowtio_model.hydro.drag.elements import no_drag
@@ -222,3 +222,14 @@ def test_a_mode_of_the_hull_needs_only_its_matrices():
     assert modes.names == ("heave", "bending")
     assert modes.frequency == pytest.approx([0.5, 3.0])
     assert system.linear_turbine.turning_dofs == ()
+
+
+@pytest.mark.parametrize("along", [0, 1])
+def test_a_box_bends_and_shears_with_the_stiffness_of_each_plane(along):
+    section, length = box_section(*STEEL, 6.0, 2.0, 0.04), 10.0
+    frame = straight([0, 0, 0], [0, 0, length], section, 2)
+    x, across = np.array([1.3, 5.0, 8.9, length]), np.eye(3)[along]
+    motion = across @ frame.mesh.unit.at(np.outer(x, [0.0, 0.0, 1.0]))[:, :3]
+    deflection = motion @ np.linalg.solve(frame.mesh.stiffness, motion[-1])
+    shear, bending = section.rigidity[[along, 4 - along]]
+    assert deflection == pytest.approx(x**2 * (3 * length - x) / (6 * bending) + x / shear, 1e-9)

@@ -1,6 +1,7 @@
 """Free decay against integrated equations of motion, and the model's against closed forms."""
 
 from contextlib import suppress
+from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -171,3 +172,10 @@ def test_other_motions_are_never_a_good_decay(kind):
         }[kind]
         with suppress(ValueError):
             assert free_decay(time, motion + 0.01 * noise, 31.0).defect
+
+
+@pytest.mark.parametrize(("standard_errors", "is_good"), [(1.9, False), (2.1, True)])
+def test_a_damping_counts_if_it_is_two_standard_errors_from_zero(standard_errors, is_good):
+    found = free_decay(*integrated(2 * 0.03 * MASS * OMEGA, 0.0, 4.0), 2 * np.pi / OMEGA)
+    uncertain = replace(found, covariance=np.diag([(0.03 / standard_errors) ** 2, 0.0]))
+    assert (uncertain.defect == "") == is_good

@@ -381,3 +381,9 @@ def test_an_incomplete_fatigue_table_is_reported(result, findings):
 
     assert "fatigue_hours" not in codes({"u11": 0.5, "u17": 0.5})
     assert "fatigue_hours" in codes({"u11": 0.1, "u17": 0.1})
+
+
+def test_the_shown_pick_has_its_number_in_the_table(result, findings):
+    stage, table = result.stages["pareto"], tables.front_table(result, "pareto", picked=True)
+    row = table.column("Cost").index(stage.archive.value("cost", [stage.shown]).item())
+    assert f"pick {table.column('Design')[row]:.0f}" in findings.shown["pareto"].label

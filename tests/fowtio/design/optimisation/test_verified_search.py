@@ -202,12 +202,12 @@ def test_a_search_that_is_interrupted_at_once_has_a_report(cli, small_study, tmp
 
 
 @pytest.mark.extended
-def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path, monkeypatch):
+def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path):
     """Of three towers, one cannot be built, and one is cheaper than the winner but too weak.
 
     The search is interrupted in the verdict of the winner, and continued.
     """
-    with monkeypatch.context() as patch:
+    with pytest.MonkeyPatch.context() as patch:  # unlike the fixture, this keeps cached values
         patch.setattr("fowtio.design.optimisation.rounds.verify", interrupt)
         assert optimise(cli, tmp_path, thickest=0.055).code == 130
     verdicts, _, cells = reported(tmp_path / "out")
@@ -215,8 +215,9 @@ def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path, monkeypatch):
     assert 0.055 in cells["Unfinished"]
     assert not (tmp_path / "out" / "designs").exists()
 
-    monkeypatch.setattr("fowtio.design.optimisation.rounds.evaluate", interrupt)  # all are stored
-    status, found = search(cli, tmp_path, thickest=0.055)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("fowtio.design.optimisation.rounds.evaluate", interrupt)  # all are stored
+        status, found = search(cli, tmp_path, thickest=0.055)
     stage = found["stages"]["best"]
     assert (status, stage["optimum"], stage["feasible"]) == (0, {"parameters.wall": 0.055}, 1)
     assert len(stage["failures"]) == 2
