@@ -283,12 +283,13 @@ def test_a_record_without_times_is_fitted(cli, tmp_path):
     assert "the record has no time step" in result.out
 
 
-@pytest.mark.parametrize(("shutdown", "is_missing"), [(None, False), (Shutdown(0.1), True)])
-def test_a_shutdown_does_not_stand_for_the_design_cases_of_power_production(shutdown, is_missing):
-    loads = SimpleNamespace(
-        has_design_cases=True, cases=[RATED, replace(SEVERE, shutdown=shutdown)]
-    )
-    design = SimpleNamespace(governing_extremes={"TwrBsMyt": SimpleNamespace(case=RATED)})
+@pytest.mark.parametrize(
+    ("design_case", "is_missing"), [(STORM, False), (replace(SEVERE, shutdown=Shutdown(0.1)), True)]
+)
+def test_a_shutdown_does_not_stand_for_the_parked_turbine_in_a_storm(design_case, is_missing):
+    parked = replace(STORM, hours=100.0, safety=0.0)
+    loads = SimpleNamespace(has_design_cases=True, cases=[parked, design_case])
+    design = SimpleNamespace(governing_extremes={"TwrBsMyt": SimpleNamespace(case=parked)})
     assert bool(list(missing_design_cases(loads, design))) == is_missing
 
 

@@ -21,7 +21,7 @@ from fowtio.openfast.turbsim import _FORM
 from fowtio.validation.inference.names import case_names
 from fowtio.validation.inference.report import origins_table
 from fowtio.validation.inference.study import infer_study
-from fowtio.validation.reference.records import reference_records
+from fowtio.validation.reference.records import _with_wind_at_hub, reference_records
 from fowtio_model.timeseries.estimation import estimate
 from fowtio_model.timeseries.measurement import wave_spectrum
 
@@ -239,9 +239,8 @@ def test_seeds_are_weighted_by_their_length():
 def test_a_wind_from_a_low_mast_gains_in_the_mean_but_not_in_turbulence(oc4, oc4_loads):
     reference, result = oc4.model.source.study.references[-1], oc4_loads["operating"]
     result = replace(result, case=replace(result.case, shear=0.14))
-    at_hub, raised = (
-        reference_records(replace(reference, wind_height=height), result).wind[0]
-        for height in (None, 10.0)
-    )
-    assert raised.mean() / at_hub.mean() == pytest.approx(9**0.14, rel=1e-3)
-    assert raised.std() == pytest.approx(at_hub.std())
+    at_mast = 8.0 + np.sin(TIME)
+    records = replace(reference_records(reference, result), wind=[at_mast])
+    (raised,) = _with_wind_at_hub(records, 10.0, result).wind
+    assert raised.mean() / at_mast.mean() == pytest.approx(9**0.14, rel=1e-3)
+    assert raised.std() == pytest.approx(at_mast.std())
