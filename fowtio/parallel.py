@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from contextvars import copy_context
+from copy import deepcopy
 from functools import partial
 from multiprocessing import parent_process
 from pathlib import Path
@@ -187,12 +188,14 @@ class _Helpers:
             self._pool = joblib.externals.loky.ProcessPoolExecutor(
                 helpers, timeout=_LONGEST_IDLE, initializer=_end_with_parent, env=_SINGLE_THREADED
             )
-        waiting, pool = deque(tasks), self._pool
+        # Another thread sends the tasks, so it needs copies that no computation changes meanwhile.
+        waiting, pool = deque(zip(tasks, deepcopy(tasks), strict=True)), self._pool
         finished: SimpleQueue[Future] = SimpleQueue()
 
         def hand_over() -> None:
             with suppress(IndexError):
-                pool.submit(_finished, waiting.pop()).add_done_callback(take_back)
+                _, copy = waiting.pop()
+                pool.submit(_finished, copy).add_done_callback(take_back)
 
         def take_back(future: Future) -> None:
             finished.put(future)
@@ -205,7 +208,7 @@ class _Helpers:
             for _ in tasks:
                 own = None
                 with suppress(IndexError):
-                    own = waiting.popleft() if finished.empty() else None
+                    own = waiting.popleft()[0] if finished.empty() else None
                 yield finished.get().result() if own is None else _finished(own)
         finally:
             waiting.clear()

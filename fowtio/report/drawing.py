@@ -33,6 +33,10 @@ class Drawing:
     caption: str
     figure: Chart | Figure | partial[Figure]
 
+    def __deepcopy__(self, memo: dict) -> Drawing:
+        """Return the drawing itself, which shares nothing that changes with any other."""
+        return self
+
     def drawn(self) -> Chart | Figure:
         """Return the figure."""
         return self.figure() if isinstance(self.figure, partial) else self.figure

@@ -51,6 +51,24 @@ def test_this_process_shares_its_tasks_with_helpers_that_stay():
 
 
 @pytest.mark.extended
+@pytest.mark.skipif(os.process_cpu_count() < 2, reason="needs two cores")
+def test_helpers_get_the_inputs_as_they_were_before_this_process_worked():
+    """A model stores what it computes, and could not be sent while that happens."""
+    stored, command = [], os.getpid()
+
+    def task(inputs):
+        if os.getpid() != command:
+            return len(inputs)
+        inputs.append(None)
+        time.sleep(0.2)
+        return 0
+
+    with workers(None) as run:
+        run(abs, [1, 2], efforts=[9.0, 9.0])  # the helpers are ready from now on
+        assert set(run(task, [stored] * 9, efforts=[9.0] * 9)) == {0}
+
+
+@pytest.mark.extended
 @pytest.mark.skipif(os.name != "posix" or os.process_cpu_count() < 2, reason="needs POSIX signals")
 @pytest.mark.parametrize("jobs", [2, None])
 def test_workers_end_with_a_killed_command(jobs):

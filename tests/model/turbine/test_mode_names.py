@@ -27,7 +27,7 @@ def test_the_cyclic_modes_of_a_rotor_at_rest_have_the_names_of_their_whirls():
 
 def test_the_generator_that_turns_against_the_rotor_is_the_mode_of_the_drivetrain():
     """The light generator dominates the fast mode, and the shaft has only a small part in it."""
-    dofs = "generator_azimuth", "drivetrain", "tower_ss1"
+    dofs = "generator_azimuth", "drivetrain", "nacelle_yaw"
     shares = np.array([[1.0, 0.0, 0.7], [0.0, 0.48, 0.1], [0.0, 0.52, 0.2]])
     names = _names(dofs, shares, np.ones((3, 3)), np.array([0.0, 3.0, 10.0]), speed=1.2)
-    assert names[1:] == ("tower_ss1", "drivetrain")
+    assert names[1:] == ("nacelle_yaw", "drivetrain")
