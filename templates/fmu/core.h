@@ -37,7 +37,8 @@ typedef struct {
     double time, stop;
     int stop_defined, phase, warned;
     int in_range;                    /* Model Exchange: the status at the last event */
-    int outside[INPUT_ROLES];        /* waves or wind have come through such an input, which ends the internal sea or turbulence */
+    int supplied[INPUT_ROLES];       /* waves or wind have come through such an input in a completed step */
+    int outside[INPUT_ROLES];        /* they have done so, or come now, which ends the internal sea or turbulence */
     int point;                       /* the operating point below the slow wind speed */
     double weight;                   /* of the point above it */
     double step;                     /* length of the last part of a step */
@@ -45,6 +46,7 @@ typedef struct {
     double signal_time;              /* that `signal` belongs to, or NaN */
     int drive_known;
     fw_rotations rotations;
+    fw_gusts gusts;
     double numbers[];
 } fw_values;
 
@@ -246,12 +248,40 @@ static void fw_choose_drag(fw_model *m)
     fw_clear_series(&m->sea_noise);
 }
 
-/* Turbulence intensities of the rotor-effective wind speed and of all other sources; whether there is any turbulence. */
-static int fw_intensities(const fw_model *m, double *gain)
+static int fw_wind_is_measured(const fw_model *m) { return m->d.wind_filter && m->input[m->d.measured_input] != 0.0; }
+
+static int fw_intensity_is_exported(const fw_model *m)
 {
     const int k = m->d.variables.named[P_INTENSITY];
-    gain[0] = k < 0 || (m->v->outside[INPUT_WIND] && m->parameter[k] == m->d.variables.start[k]) ? 0.0 : m->parameter[k];
-    gain[1] = gain[0] + fw_parameter(m, P_GRADIENT);
+    return k < 0 || m->parameter[k] == m->d.variables.start[k];
+}
+
+/* The turbulence intensity of the rotor-effective wind speed, as its parameter gives it. */
+static double fw_intensity(const fw_model *m)
+{
+    return m->v->outside[INPUT_WIND] && fw_intensity_is_exported(m) ? 0.0 : fw_parameter(m, P_INTENSITY);
+}
+
+/* Whether the variation across the rotor is left to the gusts of a supplied wind. */
+static int fw_follows_gusts(const fw_model *m)
+{
+    return m->d.turbulence && m->v->outside[INPUT_WIND] && fw_intensity(m) == 0.0 && fw_parameter(m, P_GRADIENT) == 0.0;
+}
+
+/* The speed that turns the gains of fw_intensities into standard deviations of the wind at the hub. */
+static double fw_turbulence_speed(const fw_model *m)
+{
+    const double wind = fw_slow_wind(m), intensity = fw_intensity(m), *line = m->d.class_std;
+    if (fw_follows_gusts(m))
+        return fw_parameter(m, P_GUSTS) * fw_gust_std(&m->v->gusts) / sqrt(fw_scheduled(m, m->d.gust_share, fw_wind_is_measured(m)));
+    return m->d.turbulence && intensity != 0.0 && fw_intensity_is_exported(m) ? (line[0] + line[1] * wind) / intensity : wind;
+}
+
+/* Gains of the rotor-effective wind speed and of all other sources of turbulence; whether there is any turbulence. */
+static int fw_intensities(const fw_model *m, double *gain)
+{
+    gain[0] = fw_intensity(m);
+    gain[1] = fw_follows_gusts(m) ? (double)(fw_turbulence_speed(m) > 0.0) : gain[0] + fw_parameter(m, P_GRADIENT);
     return m->d.turbulence && (gain[0] != 0.0 || gain[1] != 0.0);
 }
 
@@ -260,12 +290,10 @@ static void fw_check_series(fw_model *m)
 {
     const fw_sea *s = &m->d.sea;
     const int *named = m->d.variables.named;
-    double gain[2];
     int k, i;
     fw_choose_drag(m);
-    fw_intensities(m, gain);
     for (k = 0; k < m->d.variables.parameters; k++) {
-        const double value = k == named[P_INTENSITY] ? gain[0] : m->parameter[k];
+        const double value = k == named[P_INTENSITY] ? fw_intensity(m) : m->parameter[k];
         if (value == m->series_parameter[k]) continue;
         m->series_parameter[k] = value;
         if (k == named[P_INTENSITY] || k == named[P_GRADIENT] || k == named[P_WIND_SEED]) fw_clear_turbulence(m);
@@ -358,7 +386,7 @@ static const double *fw_signal(fw_model *m, double t)
         fw_add_drift_products(m, m->drift_signal, 1.0, m->signal);
     }
     if (fw_intensities(m, gain))
-        fw_add_noise(m, m->turbulence + k, d->turbulence + k, gain, fw_parameter(m, P_WIND_SEED), 2, fw_slow_wind(m) / d->turbulence[k].scale);
+        fw_add_noise(m, m->turbulence + k, d->turbulence + k, gain, fw_parameter(m, P_WIND_SEED), 2, fw_turbulence_speed(m) / d->turbulence[k].scale);
     fw_add_periodic(m);
     return m->signal;
 }
@@ -376,13 +404,12 @@ static void fw_drag_force(const fw_model *m, const double *velocity, const doubl
 {
     const fw_drag *g = &m->d.drag;
     const double waves = fw_relative_height(m);
-    double intensity[2];
+    const double wind = fw_slow_wind(m), intensity = wind > 0.0 ? fw_intensity(m) * fw_turbulence_speed(m) / wind : 0.0;
     int k;
-    fw_intensities(m, intensity);
     memset(force, 0, 6 * sizeof *force);
     for (k = m->v->point; k <= fw_last_point(m); k++) {
         if (fw_flow_is_known(m)) fw_prepare_drag(g, k, 0.0, 0.0); /* no velocity is left to average over */
-        else fw_prepare_drag(g, k, waves, g->intensity[k] > 0.0 ? intensity[0] / g->intensity[k] : 0.0);
+        else fw_prepare_drag(g, k, waves, g->intensity[k] > 0.0 ? intensity / g->intensity[k] : 0.0);
         fw_add_point_drag(g, k, fw_weight(m, k), velocity, water, force);
     }
 }
@@ -1083,14 +1110,14 @@ static void fw_defaults(fw_model *m)
     fw_renew_signal(m);
 }
 
-/* The mean wind speed at the start: that of the study, the parameters and the inputs. */
-static double fw_start_wind(const fw_model *m)
+/* The wind speed that the study, the parameters and the present inputs give. */
+static double fw_given_wind(const fw_model *m)
 {
     const fw_data *d = &m->d;
     double wind;
     int i;
     if (d->wind_column < 0) return 0.0;
-    if (d->wind_filter && m->input[d->measured_input] != 0.0) return m->input[d->measured_input];
+    if (fw_wind_is_measured(m)) return m->input[d->measured_input];
     wind = d->column_start[d->wind_column] + fw_parameter(m, P_WIND_OFFSET);
     for (i = 0; i < d->variables.inputs; i++)
         if (d->variables.input_column[i] == d->wind_column) wind += m->input[i];
@@ -1119,10 +1146,11 @@ static void fw_start_rotor(fw_model *m, double wind)
 static void fw_start_state(fw_model *m)
 {
     const fw_data *d = &m->d;
-    const double wind = fw_start_wind(m);
+    const double wind = fw_given_wind(m);
     int k;
     memset(m->state, 0, fw_states(m) * sizeof *m->state);
     m->v->rotations.time = m->v->time;
+    fw_start_gusts(&m->v->gusts, m->v->time, wind);
     for (k = X_WIND; k < X_FILTER + 2; k++) fw_set_extra(m, k, wind);
     fw_find_point(m);
     for (k = 0; k < d->shared; k++) {

@@ -148,6 +148,7 @@ fmi2Status FN(fmi2EnterInitializationMode)(fmi2Component c)
 fmi2Status FN(fmi2ExitInitializationMode)(fmi2Component c)
 {
     ENTER(fmi2ExitInitializationMode, FW_INITIALISING);
+    fw_keep_origins(&s->model);
     s->model.v->phase = s->co_simulation ? FW_STEPPING : FW_EVENT;
     return fmi2OK;
 }
@@ -286,7 +287,7 @@ fmi2Status FN(fmi2CompletedIntegratorStep)(fmi2Component c, fmi2Boolean no_retur
     ENTER(fmi2CompletedIntegratorStep, FW_CONTINUOUS);
     UNUSED(no_return);
     if (!event_mode || !terminate) return fmi2Error;
-    *event_mode = fw_status_is_outdated(s);
+    *event_mode = fw_needs_event(s);
     *terminate = 0;
     return fmi2OK;
 }

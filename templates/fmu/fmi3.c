@@ -141,6 +141,7 @@ FUNCTION(fmi3EnterInitializationMode, (fmi3Instance c, fmi3Boolean tolerance_def
 FUNCTION(fmi3ExitInitializationMode, (fmi3Instance c))
 {
     ENTER(fmi3ExitInitializationMode, FW_INITIALISING);
+    fw_keep_origins(&s->model);
     s->model.v->phase = s->co_simulation ? FW_STEPPING : FW_EVENT;
     return fmi3OK;
 }
@@ -377,7 +378,7 @@ FUNCTION(fmi3CompletedIntegratorStep, (fmi3Instance c, fmi3Boolean no_return, fm
     ENTER(fmi3CompletedIntegratorStep, FW_CONTINUOUS);
     UNUSED(no_return);
     if (!event_mode || !terminate) return fmi3Error;
-    *event_mode = fw_status_is_outdated(s);
+    *event_mode = fw_needs_event(s);
     *terminate = false;
     return fmi3OK;
 }

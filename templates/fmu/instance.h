@@ -59,11 +59,32 @@ static void fw_error(const fw_instance *s, const char *format, ...)
     s->report(s, 0, text);
 }
 
-/* After a completed step: say once when the model leaves its range, and once again after it has been back. */
-static void fw_watch_range(fw_instance *s)
+/* Find whether waves and wind come from outside; whether that has changed. An importer may try a value and take it back,
+   so only the present inputs count, and those with which the initialisation or a step has ended. */
+static int fw_find_origins(fw_model *m)
 {
+    const fw_variables *v = &m->d.variables;
+    int outside[INPUT_ROLES], changed, k;
+    memcpy(outside, m->v->supplied, sizeof outside);
+    for (k = 0; k < v->inputs; k++) {
+        const int role = v->input_role[k];
+        if (role == INPUT_WAVE || role == INPUT_ELEVATION || role == INPUT_WIND) outside[role] |= m->input[k] != v->input_start[k];
+    }
+    changed = memcmp(outside, m->v->outside, sizeof outside) != 0;
+    memcpy(m->v->outside, outside, sizeof outside);
+    return changed;
+}
+
+static void fw_keep_origins(fw_model *m) { memcpy(m->v->supplied, m->v->outside, sizeof m->v->supplied); }
+
+/* After a completed step: sample wind and rotations. Say once when the model leaves its range, and once again after it
+   has been back. */
+static void fw_complete_step(fw_instance *s)
+{
+    fw_model *m = &s->model;
     const char *text;
-    fw_sample_rotations(&s->model);
+    if (m->d.turbulence) fw_sample_gusts(&m->v->gusts, m->d.gust_interval, m->v->time, fw_given_wind(m));
+    fw_sample_rotations(m);
     if (!s->logging || !s->report) return;
     text = fw_outside(&s->model);
     if (text && !s->model.v->warned) s->report(s, 1, text);
@@ -75,15 +96,17 @@ static int fw_in_range(fw_model *m) { return m->v->phase == FW_CONTINUOUS ? m->v
 
 static void fw_enter_continuous_time(fw_model *m)
 {
+    fw_keep_origins(m);
     m->v->in_range = fw_in_range(m);
     m->v->phase = FW_CONTINUOUS;
 }
 
-/* Whether the status needs an event to change. */
-static int fw_status_is_outdated(fw_instance *s)
+/* After a completed step in Model Exchange: whether the status, or the origin of waves or wind, needs an event to change. */
+static int fw_needs_event(fw_instance *s)
 {
-    fw_watch_range(s);
-    return s->model.v->in_range != (fw_outside(&s->model) == NULL);
+    const fw_values *v = s->model.v;
+    fw_complete_step(s);
+    return v->in_range != (fw_outside(&s->model) == NULL) || memcmp(v->supplied, v->outside, sizeof v->supplied) != 0;
 }
 
 /* Whether all series that were needed could be made. */
@@ -245,17 +268,6 @@ static int fw_may_set(fw_instance *s, uint32_t vr, double value)
     return 0;
 }
 
-/* Set an input; whether waves or wind now come from outside for the first time. */
-static int fw_set_input(fw_model *m, int k, double value)
-{
-    const int role = m->d.variables.input_role[k];
-    int *outside = role == INPUT_WAVE || role == INPUT_ELEVATION || role == INPUT_WIND ? m->v->outside + role : NULL;
-    m->input[k] = value;
-    m->given[k] = 1.0;
-    if (!outside || *outside || value == m->d.variables.input_start[k]) return 0;
-    return *outside = 1;
-}
-
 static int fw_set_real(fw_instance *s, const uint32_t *vr, size_t n, const double *value)
 {
     fw_model *m = &s->model;
@@ -269,11 +281,11 @@ static int fw_set_real(fw_instance *s, const uint32_t *vr, size_t n, const doubl
         if (!fw_may_set(s, vr[i], value[i])) return 0;
     for (i = 0; i < n; i++) {
         const int k = fw_position(s, vr[i]), kind = fw_kind(s, vr[i]);
-        if (kind == V_INPUT) changed |= fw_set_input(m, k, value[i]);
+        if (kind == V_INPUT) m->input[k] = value[i], m->given[k] = 1.0;
         else if (kind == V_STATE) m->state[k] = value[i];
         else if (m->parameter[k] != value[i]) m->parameter[k] = value[i], changed = 1;
     }
-    fw_refresh(m, changed);
+    fw_refresh(m, fw_find_origins(m) || changed);
     return 1;
 }
 
@@ -373,7 +385,8 @@ static int fw_do_step(fw_instance *s, double t, double h)
         fw_error(s, "The simulation has diverged by %g s.", v->time);
         return 0;
     }
-    fw_watch_range(s);
+    fw_keep_origins(&s->model);
+    fw_complete_step(s);
     return fw_enough_memory(s);
 }
 

@@ -5,6 +5,7 @@
 #include "blade_pitch.h"
 #include "controller.h"
 #include "drag.h"
+#include "gusts.h"
 #include "legs.h"
 #include "modal.h"
 #include "mooring.h"
@@ -24,7 +25,7 @@ enum {
 };
 /* States after the modes of all points. */
 enum { X_WIND, X_FILTER, X_SPEED = X_FILTER + 2, X_AZIMUTH, X_WAKE, EXTRAS = X_WAKE + 2 };
-enum { P_INTERPOLATION, P_WIND_OFFSET, P_INTENSITY, P_GRADIENT, P_WIND_SEED, P_PERIODIC, P_LINEAR_DRAG, P_LINEAR_MOORING, P_DRIFT, P_NAMED };
+enum { P_INTERPOLATION, P_WIND_OFFSET, P_INTENSITY, P_GRADIENT, P_GUSTS, P_WIND_SEED, P_PERIODIC, P_LINEAR_DRAG, P_LINEAR_MOORING, P_DRIFT, P_NAMED };
 
 /* The FMI variables. Integers are stored among the parameters. */
 typedef struct {
@@ -78,6 +79,8 @@ typedef struct {
     int wind_column, measured_input;
     double part, period, wind_memory;
     const double *wind_speed, *column_start, *wind_filter; /* wind_filter: (3, points) */
+    double gust_interval;
+    const double *class_std, *gust_share; /* (2) and (2, points); see TurbulenceTable in fowtio/export/fmu/tables.py */
     fw_modal *point;
     fw_noise *turbulence, sea_noise;
     fw_variables variables;
@@ -213,6 +216,9 @@ static void fw_load_wind(fw_file *f, fw_data *d)
         d->measured_input = fw_index(f, "wind.measured", 0, d->variables.inputs);
     }
     if (!fw_find_record(f, "turbulence0.factor")) return;
+    d->class_std = fw_array(f, "wind.class_std", 1, 2);
+    d->gust_share = fw_array(f, "wind.gust_share", 2, 2, d->points);
+    d->gust_interval = fw_number(f, "wind.gust_interval", 1e-3, 1e3);
     d->turbulence = fw_allocate(f, (size_t)d->points, sizeof *d->turbulence);
     for (k = 0; k < d->points && !f->problem[0]; k++) fw_load_noise(f, fw_numbered(group, "turbulence", k), d->columns, d->turbulence + k);
 }

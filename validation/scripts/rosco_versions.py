@@ -105,7 +105,7 @@ def with_library(rotor: ControlledRotor, path: Path, wind: np.ndarray, library: 
             "Generator.Speed": speed * ratio,
             "Generator.Torque": torque / ratio,
             "Generator.Power": torque * speed * rotor.controller.torque.efficiency,
-            "Wind.RelativeSpeed": wind_speed,
+            "Wind.HubSpeed": wind_speed,
         }
         pitch, generator_torque = controller(k * STEP, STEP, measured)
         torque = generator_torque * ratio

@@ -42,6 +42,7 @@ from fowtio_model.conventions import PLATFORM_DOFS
 from fowtio_model.dynamics.dofs import reindex
 from fowtio_model.dynamics.excitation import WIND_INPUTS, Excitation
 from fowtio_model.environment.airy import depth_profiles, wavenumber
+from fowtio_model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from fowtio_model.environment.sea import SeaState
 from fowtio_model.environment.wind import WindState
 from fowtio_model.frequencies import band_edges, midpoints
@@ -67,7 +68,7 @@ from fowtio_model.state_space.mooring_table import MooringTable, mooring_table
 from fowtio_model.state_space.ports import WAVE_FORCES, linear_range, load_port
 from fowtio_model.state_space.reduction import Reduction
 from fowtio_model.state_space.remainder import line_loads, missed_line_loads
-from fowtio_model.state_space.wind_filter import averaging_filter
+from fowtio_model.state_space.wind_filter import GUST_INTERVAL, averaging_filter, gust_shares
 from fowtio_model.system.assemble import System, to_platform
 from fowtio_model.system.response import Response, platform_drag, solve
 from fowtio_model.turbine.control.stopping import StoppingRotor
@@ -181,10 +182,14 @@ def build_tables(
 
 def _wind_filters(model: Model, points: Sequence[OperatingPoint]) -> np.ndarray:
     """Return for each operating rotor the filter from the wind at the hub to its rotor average."""
-    rotors = [
-        (nominal_wind(model, p.wind_speed), p.wind_sampling) for p in points if p.wind_sampling
-    ]
-    return np.stack([averaging_filter(wind, rotor) for wind, rotor in rotors])
+    return np.stack([averaging_filter(*pair) for pair in _sampling_rotors(model, points)])
+
+
+def _sampling_rotors(
+    model: Model, points: Sequence[OperatingPoint]
+) -> list[tuple[WindState, RotorSensitivity | ParkedSensitivity]]:
+    """Return a turbulent wind at each operating point, and how its rotor samples that."""
+    return [(nominal_wind(model, p.wind_speed), p.wind_sampling) for p in points if p.wind_sampling]
 
 
 def _valid_range(
@@ -566,9 +571,26 @@ def _turbulence_table(
         )
         for factor, scale in zip(factors, scales, strict=True)
     )
+    model, interval = result.model, GUST_INTERVAL * result.model.time_scale
+    rotors = _sampling_rotors(model, [case.result.point for case in solved])
     return TurbulenceTable(
-        points=tuple(tables), intensity=turbulence_intensity(result.case, result.model.options)
+        points=tuple(tables),
+        intensity=turbulence_intensity(result.case, model.options),
+        class_std=_class_std(result),
+        gust_share=np.array([gust_shares(wind, rotor, interval) for wind, rotor in rotors]),
+        gust_interval=interval,
     )
+
+
+def _class_std(result: CaseSolution) -> tuple[float, float]:
+    """Return a [m/s] and b of σ = a + b U; the turbulence models of IEC 61400-1 are such lines."""
+    operation, options = result.case.operation, result.model.options
+    speed = operation.wind_speed
+    std, at_double = (
+        wind * turbulence_intensity(operation._replace(wind_speed=wind), options)
+        for wind in (speed, 2 * speed)
+    )
+    return 2 * std - at_double, (at_double - std) / speed
 
 
 def _turbulence_bands(result: CaseSolution) -> tuple[np.ndarray, np.ndarray]:

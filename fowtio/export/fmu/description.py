@@ -411,6 +411,7 @@ def _with_status(space: StateSpace) -> StateSpace:
 
 def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
     """Return the variables of those inputs of the state space that the importer sets."""
+    channels = {name: channel for name, _, channel in map(output_name, space.outputs)}
     variables = []
     for k, column in enumerate(fmu_inputs):
         name, text = input_name(column)
@@ -427,6 +428,7 @@ def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
                 start=float(space.start[index]),
                 low=None if highest is None else 0,
                 high=highest,
+                channel=channels.get(name, ""),
                 discrete=highest is not None,
             )
         )
@@ -648,20 +650,22 @@ def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
 
 
 def _wind_parameters(table: TurbulenceTable) -> list[FmuVariable]:
-    """Return the parameters of the wind that the FMU generates itself.
-
-    Wind.GradientIntensity serves an importer that supplies the rotor-effective wind speed. It adds
-    only the variation of the turbulence over the rotor.
-    """
+    """Return the parameters of the wind that the FMU generates itself."""
     offset = "added to the wind speed"
-    intensity = "of the internal wind; 0: steady; its start value ends when a wind input changes"
-    gradient = (
-        "adds such a turbulence without its rotor-effective wind speed, for a wind from outside"
+    intensity = (
+        "of the internal wind; 0: steady; its start value follows the load case's turbulence class,"
+        " and ends when a wind input changes"
     )
+    gradient = (
+        "turbulence intensity that gives the variation across the rotor for a supplied wind;"
+        " 0: that of its gusts"
+    )
+    gusts = "factor on the variation across the rotor that the gusts of a supplied wind bring"
     return [
         _real("Wind.MeanOffset", "m/s", start=0.0, text=offset, low=-30.0, high=30.0),
         _real("Wind.TurbulenceIntensity", "1", table.intensity, text=intensity, low=0.0, high=1.0),
         _real("Wind.GradientIntensity", "1", start=0.0, text=gradient, low=0.0, high=1.0),
+        _real("Wind.GustGradients", "1", start=1.0, text=gusts, low=0.0, high=1.0),
         _integer("Wind.Seed", start=1, high=MAX_SEED, text="seed of the internal wind's phases"),
     ]
 

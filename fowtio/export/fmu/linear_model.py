@@ -471,6 +471,8 @@ def _state_space(
     )
 
     outputs = ports.kinematic_outputs(system, mean, point.structure, attached, equations.outputs)
+    nacelle = ports.nacelle_outputs(system, mean, point.structure, point.operation.wind_heading)
+    outputs = join_outputs([outputs, *nacelle])
     if not equations.moving_base:  # the moments of turning levers act on the hull alone
         levers = ports.lever_outputs(system, mean, point.structure, groups, attached)
         outputs = join_outputs([outputs, *levers])

@@ -35,6 +35,8 @@ _SI = {"m/s^2": "m/s2", "rad/s^2": "rad/s2", "N m": "N.m"}
 _SIGNALS = {  # outputs that are no channels
     "relative_wind": ("Wind.RelativeSpeed", "wind speed over the rotor, less the hub velocity"),
     "hub_wind": ("Wind.HubSpeed", "wind speed averaged over the rotor, turbulence included"),
+    "nacelle_heading": ("Nacelle.Heading", "direction of the shaft, with the platform's yaw"),
+    "yaw_error": ("Nacelle.YawError", "direction of the wind less that of the shaft"),
     "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
     STATUS: (
         "Status.InRange",
@@ -155,17 +157,25 @@ def output_name(name: str) -> tuple[str, str, str]:
         return channel.fmu_name, f"{channel.label}, in global axes (channel {name})", name
     if channel.fmu_name:
         return channel.fmu_name, f"{channel.label} (OpenFAST's {name})", name
-    if name.startswith(("fairlead_", "point_", "tower_top_velocity")):
+    if name.startswith(("fairlead_", "point_", "tower_top_")):
         # Such as fairlead_<line>_x, tower_top_velocity_x or point_<name>_position_x.
         *words, axis = name.split("_")
         if words[0] == "fairlead":
             text = f"force of line {words[1]} on its fairlead"
             return f"Mooring.FairleadForce{axis.upper()}[{words[1]}]", text, ""
         if words[0] == "tower":
-            return f"Tower.TopVelocity{axis.upper()}", "velocity of the tower top", ""
+            return (
+                f"Tower.Top{words[2].capitalize()}{axis.upper()}",
+                f"{words[2]} of the tower top",
+                "",
+            )
         point = "_".join(words[1:-1])
         return f"Point.{point}.Position{axis.upper()}", f"position of the point {point}", ""
     dof, _, quantity = name.rpartition("_")
+    if dof.startswith("nacelle_") and quantity in ("velocity", "acceleration"):
+        angle = dof.removeprefix("nacelle_")
+        text = f"{angle} {quantity} of the nacelle, about the axes of the shaft"
+        return f"Nacelle.{angle.capitalize()}{quantity.capitalize()}", text, ""
     if quantity in ("velocity", "acceleration"):
         return (
             f"Platform.{dof.capitalize()}{quantity.capitalize()}",

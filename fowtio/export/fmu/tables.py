@@ -139,10 +139,17 @@ class TurbulenceTable:
         With the same columns and bands. The first source is the rotor-effective wind speed.
     intensity : float
         Turbulence intensity at the start.
+    class_std : (float, float) or None
+        a [m/s] and b of σ = a + b U at other mean wind speeds; None for a constant intensity.
+    gust_share : (k, 2) array or float
+        The `gust_shares` of each operating point, for samples at the `gust_interval` [s].
     """
 
     points: tuple[NoiseTable, ...]
     intensity: float
+    class_std: tuple[float, float] | None = None
+    gust_share: np.ndarray | float = 1.0
+    gust_interval: float = 1.0
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio_model.blocks import Block
 from fowtio_model.catalogue import point_channels
-from fowtio_model.conventions import PLATFORM_DOFS, attitude, dof_unit, lever_stiffness
+from fowtio_model.conventions import PLATFORM_DOFS, attitude, dof_unit, lever_stiffness, wrapped
 from fowtio_model.dynamics.dofs import of_platform, reindex
 from fowtio_model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from fowtio_model.loads.point_channels import point_outputs
@@ -433,6 +433,9 @@ def kinematic_outputs(
         channels(motion_signals(PLATFORM_DOFS, 1), velocity=motion),
         channels(motion_signals(PLATFORM_DOFS, 2), acceleration=motion),
         channels({f"tower_top_velocity_{a}": "m/s" for a in "xyz"}, velocity=top_translation),
+        channels(
+            {f"tower_top_acceleration_{a}": "m/s^2" for a in "xyz"}, acceleration=top_translation
+        ),
     ]
     if system.turbine.wind_speed > 0:
         # The first row is the fore-aft translation, and the first wind input is the wind speed.
@@ -450,6 +453,38 @@ def kinematic_outputs(
 
     outputs += [_connection_outputs(system, mean, each.point, known) for each in points]
     return join_outputs([*outputs, *_feedback_outputs(system)])
+
+
+def nacelle_outputs(
+    system: System, mean: MeanPosition, structure: TurbineStructure, wind_heading: float
+) -> Iterator[LinearOutputs]:
+    """Yield the angular velocities and accelerations of the nacelle, its heading and its yaw error.
+
+    The first two are about the axes of the shaft, like ElastoDyn's NcIMURVxs and NcIMURAxs. The yaw
+    error is the direction of the wind, whose mean is the `wind_heading` [rad], less the heading.
+    """
+    turbine, dofs = system.turbine, system.dofs
+    motion = nacelle_motion(structure, turbine.frame, dofs, structure.rotor.apex)
+    rotation = motion[3:] @ system.of_turbine
+    about_shaft = attitude(np.array([0.0, -structure.rotor.tilt, 0.0])).T @ rotation
+    velocities, accelerations = (
+        [f"nacelle_{dof}_{rate}" for dof in PLATFORM_DOFS[3:]]
+        for rate in ("velocity", "acceleration")
+    )
+    yield make_outputs(velocities, ["rad/s"] * 3, dofs, velocity=about_shaft)
+    yield make_outputs(accelerations, ["rad/s^2"] * 3, dofs, acceleration=about_shaft)
+    if turbine.wind_speed > 0:
+        yaw = rotation[2]
+        heading = turbine.frame.heading + structure.yaw + yaw @ mean.offset
+        per_wind = np.isin(list(WINDS), "wind_lateral") / turbine.wind_speed
+        yield make_outputs(
+            ["nacelle_heading", "yaw_error"],
+            ["rad", "rad"],
+            dofs,
+            position=[yaw, -yaw],
+            wind=[0 * per_wind, per_wind],
+            mean=[heading, wrapped(wind_heading - heading)],
+        )
 
 
 def _connection_outputs(

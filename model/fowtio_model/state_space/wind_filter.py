@@ -13,9 +13,11 @@ import scipy
 from numpy.typing import ArrayLike
 
 from fowtio_model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_spectra
-from fowtio_model.environment.wind import WindState, wind_spectrum
+from fowtio_model.environment.wind import WindState, standard_deviation, wind_spectrum
 
 _OMEGA = 2 * np.pi * np.geomspace(1e-3, 0.3, 40)  # rad/s, below the blade-passing frequency
+GUST_INTERVAL = 1.0  # s at full scale, between the samples from which an FMU measures a wind
+_MEAN_MEMORY = 30  # samples, as in templates/fmu/gusts.h
 
 
 def rotor_gain(
@@ -55,6 +57,22 @@ def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivit
     # In light wind the best T3 tends to zero, which no explicit time step can integrate.
     shortest = np.log(0.1 * passage)
     return np.exp(scipy.optimize.least_squares(error, start, bounds=(shortest, np.inf)).x)
+
+
+def gust_shares(
+    wind: WindState, rotor: RotorSensitivity | ParkedSensitivity, interval: float
+) -> np.ndarray:
+    """Return the variances (2,) of the wind over the rotor and at the hub, about running means.
+
+    Both are shares of the whole variance at the hub. Each sample, at an `interval` [s], moves the
+    mean by 1 / N of the difference, which leaves H = 1 - 1 / (N - (N - 1) exp(-iω interval)).
+    """
+    omega = 2 * np.pi * np.geomspace(1e-4, 0.5, 60) / interval
+    delay = np.exp(-1j * omega * interval)
+    about_mean = np.abs(1 - 1 / (_MEAN_MEMORY - (_MEAN_MEMORY - 1) * delay)) ** 2
+    at_hub = about_mean * wind_spectrum(wind, omega)
+    variances = np.trapezoid([at_hub * rotor_gain(wind, rotor, omega) ** 2, at_hub], omega)
+    return variances / standard_deviation(wind) ** 2
 
 
 def filter_response(time_constants: np.ndarray, omega: ArrayLike) -> np.ndarray:

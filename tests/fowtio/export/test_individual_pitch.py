@@ -147,7 +147,7 @@ def test_rosco_removes_the_1p_moment_of_the_shear(exported, oc4_folder, discon_w
 
 
 def test_individual_pitch_control_of_an_fmu_without_it_is_reported(discon_with_ipc, caplog):
-    rated = {"Generator.Speed": 122.9, "Rotor.Speed": 1.267, "Wind.RelativeSpeed": 14.0}
+    rated = {"Generator.Speed": 122.9, "Rotor.Speed": 1.267, "Wind.HubSpeed": 14.0}
     control = BladedController(discon_with_ipc)
     with pytest.raises(ModelError, match="--inputs individual_pitch"):
         control(0.0, 0.1, rated)

@@ -274,7 +274,7 @@ def test_rosco_with_several_logs(oc4_folder, tmp_path):
         pytest.skip("ROSCO is not installed")
     path = Path(shutil.copytree(oc4_folder / "input", tmp_path / "input"), "DISCON.IN")
     path.write_text("2 ! LoggingLevel\n" + path.read_text(encoding="utf-8"), encoding="utf-8")
-    rated = {"Generator.Speed": 122.9, "Rotor.Speed": 1.267, "Wind.RelativeSpeed": WIND}
+    rated = {"Generator.Speed": 122.9, "Rotor.Speed": 1.267, "Wind.HubSpeed": WIND}
     _, torque = BladedController(path)(0.0, 0.1, rated)
     assert torque == pytest.approx(43093.55, rel=0.01)  # the rated torque of the NREL 5 MW turbine
 

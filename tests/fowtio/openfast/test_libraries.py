@@ -186,7 +186,7 @@ def pitches_at_overspeed(path: Path) -> None:
     file, control = read_parameters(path), BladedController(path)
     speed = 1.1 * file.number("PC_RefSpd")
     signals = {"Generator.Speed": speed, "Rotor.Speed": speed / file.number("WE_GearboxRatio")}
-    signals |= {"Rotor.BladePitch": 0.2, "Wind.RelativeSpeed": 16.0}
+    signals |= {"Rotor.BladePitch": 0.2, "Wind.HubSpeed": 16.0}
     pitch = [control(0.05 * k, 0.05, signals)[0] for k in range(40)]
     assert pitch[-1] > max(pitch[0], 0.2)
 

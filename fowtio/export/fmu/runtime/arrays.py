@@ -53,6 +53,7 @@ NAMED_PARAMETERS = (
     "Wind.MeanOffset",
     "Wind.TurbulenceIntensity",
     "Wind.GradientIntensity",
+    "Wind.GustGradients",
     "Wind.Seed",
     "Rotor.PeriodicLoads",
     "Settings.LinearDrag",
@@ -196,8 +197,12 @@ def _wind(d: Description) -> dict:
     if d.tables.wind_filter is not None:
         out["wind.filter"] = d.tables.wind_filter.T
         out["wind.measured"] = d.input_column.index(d.columns.index(MEASURED_WIND))
-    for k, table in enumerate(d.tables.turbulence.points if d.tables.turbulence else ()):
-        out |= grouped(f"turbulence{k}", _noise(d, table))
+    if (turbulence := d.tables.turbulence) is not None:
+        out["wind.class_std"] = turbulence.class_std or (0.0, turbulence.intensity)
+        out["wind.gust_share"] = np.broadcast_to(turbulence.gust_share, (len(d.points), 2)).T
+        out["wind.gust_interval"] = turbulence.gust_interval
+        for k, table in enumerate(turbulence.points):
+            out |= grouped(f"turbulence{k}", _noise(d, table))
     return out
 
 

@@ -10,11 +10,12 @@ from __future__ import annotations
 
 import ctypes
 import locale
+import math
 import os
 import sys
 import sysconfig
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from pathlib import Path
 
 import numpy as np
@@ -25,22 +26,41 @@ from fowtio.export.fmu.blade_pitch import MOMENT_NAMES, OFFSET_NAMES
 from fowtio.formats.openfast.discon import external_controllers, write_parameters
 from fowtio.formats.openfast.native import NativeLibrary, require_permission
 from fowtio.progress import log
+from fowtio_model.conventions import PLATFORM_DOFS
 
 SIZE, TEXT = 2000, 1025  # of avrSWAP and of the messages
+_PLATFORM = [
+    f"Platform.{dof.capitalize()}{rate}"
+    for rate in ("", "Velocity", "Acceleration")
+    for dof in PLATFORM_DOFS
+]
 READS = {
     "Rotor.BladePitch": (4, 33, 34),
-    "Generator.Torque": (23,),
-    "Generator.Power": (14, 15),
+    "Generator.Power": (15,),
     "Generator.Speed": (20,),
     "Rotor.Speed": (21,),
-    "Wind.RelativeSpeed": (27,),
-    "Nacelle.AccelerationFA": (53,),
-    "Nacelle.AccelerationSS": (54,),
+    "Generator.Torque": (23,),
+    "Nacelle.YawError": (24,),
+    "Wind.HubSpeed": (27,),
+    "Nacelle.Heading": (37,),
+    "Tower.TopAccelerationX": (53,),
+    "Tower.TopAccelerationY": (54,),
     "Rotor.Azimuth": (60,),
-    "Platform.PitchAcceleration": (83,),
-}  # indices in avrSWAP, from 1, that hold each signal of the FMU
-SIGNALS = (*READS, *OFFSET_NAMES, *MOMENT_NAMES)
-"""All variables of an FMU that a controller receives."""
+    "Nacelle.RollAcceleration": (82,),
+    "Nacelle.PitchAcceleration": (83,),
+    "Nacelle.YawAcceleration": (84,),
+    "Drivetrain.ShaftTorque": (109,),
+    **{name: (record,) for record, name in enumerate(_PLATFORM, start=1001)},
+}  # indices in avrSWAP, from 1, that hold each signal of the FMU, as in OpenFAST's ServoDyn
+_SHAFT_POWER, _HUB_WIND = 14, 27
+_SHAFT = "Drivetrain.ShaftTorque", "Rotor.Speed"
+_POINT_WIND = "Wind.PointSpeed"
+# FMUs of fowtio 1.1.0 and earlier have only these similar signals.
+_SUBSTITUTES = {
+    "Tower.TopAccelerationX": "Nacelle.AccelerationFA",
+    "Tower.TopAccelerationY": "Nacelle.AccelerationSS",
+    "Nacelle.PitchAcceleration": "Platform.PitchAcceleration",
+}
 _COLLECTIVE = "The FMU has only the collective pitch; export it with --inputs individual_pitch."
 _PADDED_LINES = 300  # more than an input file of ROSCO has
 PITCH, TORQUE = 45, 47  # demanded collective blade pitch and generator torque
@@ -146,6 +166,9 @@ class BladedController:
         for name, value in signals.items():
             for index in READS.get(name, ()):
                 swap[index - 1] = value
+        swap[_SHAFT_POWER - 1] = math.prod(signals.get(name, 0.0) for name in _SHAFT)
+        if signals.get(_POINT_WIND):
+            swap[_HUB_WIND - 1] = signals[_POINT_WIND]
         if is_individual:
             self._pass_blades(signals)
         self.function(
@@ -177,6 +200,19 @@ class BladedController:
         self.swap[_PITCHES] = pitch
         self.swap[_OUT_OF_PLANE] = flap * np.cos(pitch) - edge * np.sin(pitch)
         self.swap[_IN_PLANE] = flap * np.sin(pitch) + edge * np.cos(pitch)
+
+
+def signal_sources(variables: Collection[str]) -> dict[str, str]:
+    """Return the signals that a controller receives, each with the variable of an FMU behind it."""
+    wanted = (*READS, _POINT_WIND, *OFFSET_NAMES, *MOMENT_NAMES)
+    sources = {name: name for name in wanted if name in variables}
+    substitutes = {name: other for name, other in _SUBSTITUTES.items() if other in variables}
+    if substitutes.keys() - sources.keys():
+        log.warning(
+            "A feedback that shakes the tower can look stable, because this FMU gives the"
+            " controller the platform's rotation instead of the nacelle's. Export it again."
+        )
+    return substitutes | sources
 
 
 def pad_parameters(path: Path) -> None:

@@ -21,7 +21,7 @@ import numpy as np
 from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.export.fmu.blade_pitch import OFFSET_NAMES
 from fowtio.export.fmu.runtime.binary import this_platform
-from fowtio.export.fmu.simulation.discon import SIGNALS, BladedController
+from fowtio.export.fmu.simulation.discon import BladedController, signal_sources
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.version import check_metadata
 from fowtio.progress import log
@@ -130,6 +130,11 @@ class Runner:
     def names(self, causality: str) -> list[str]:
         """Return the names of the variables of one causality."""
         return [v.name for v in self.description.modelVariables if v.causality == causality]
+
+    @property
+    def commanded(self) -> list[str]:
+        """The inputs that an external controller sets."""
+        return [*CONTROLLED, *(name for name in OFFSET_NAMES if name in self.variables)]
 
     def varies(self, name: str) -> bool:
         """Whether a variable is not constant."""
@@ -325,7 +330,7 @@ class Runner:
         """Step from a time [s] through the rows of a table of inputs, and return the outputs.
 
         The other arguments are as in `run`. At each step, an external controller `control` reads
-        its `SIGNALS` and sets blade pitch and generator torque (`CONTROLLED`), and any offsets.
+        its signals and sets the inputs that are `commanded`.
         """
         # An FMU that interpolates its inputs needs their values at the end of each step.
         rows = table[1:] if INTERPOLATION in self.variables else table[:-1]
@@ -333,17 +338,15 @@ class Runner:
         record = np.empty((len(table) - first, len(outputs)))
         get_outputs(record[0])
         if control is not None:
-            names = [n for n in SIGNALS if n in self.variables]
-            signals = np.empty(len(names))
-            commanded = [*CONTROLLED, *(n for n in OFFSET_NAMES if n in self.variables)]
-            demand = np.empty(len(commanded))
-            sense = self._access(instance, names, "Get")
-            command = self._access(instance, commanded, "Set")
+            sources = signal_sources(self.variables)
+            signals, demand = np.empty(len(sources)), np.empty(len(self.commanded))
+            sense = self._access(instance, sources.values(), "Get")
+            command = self._access(instance, self.commanded, "Set")
         for k, row in enumerate(rows):
             time = begin + k * step
             if control is not None:
                 sense(signals)
-                demand[:] = control(time, step, dict(zip(names, signals, strict=True)))
+                demand[:] = control(time, step, dict(zip(sources, signals.tolist(), strict=True)))
                 command(demand)
             set_inputs(row)
             instance.doStep(currentCommunicationPoint=time, communicationStepSize=step)

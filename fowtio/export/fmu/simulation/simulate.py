@@ -31,6 +31,7 @@ from fowtio_model.turbine.aero.performance import RotorPerformance, wind_from_lo
 # torque, speed and pitch tell the wind over the rotor
 ROTOR = si_units("RtAeroMxh", "RotSpeed", "BldPitch1")
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
+GUSTS = "Wind.GustGradients"
 TURBULENCE = "Wind.TurbulenceIntensity"
 COMMANDS = {"Generator.TorqueCommand", "Generator.PowerCommand"}
 DURATION, STEP = 600.0, 0.1  # s, by default
@@ -46,7 +47,7 @@ class Simulation:
     time : (t,) array
         [s]
     names, units : tuple of str
-        Outputs (c).
+        Outputs, followed by the inputs that were driven (c).
     values : (t, c) array
     reference : TimeSeries, or None
         Record of another simulation in the same waves.
@@ -119,7 +120,8 @@ def run_fmu(
         if TURBULENCE in runner.variables and wind_inputs:
             drive.start[TURBULENCE] = 0.0  # the given wind replaces the internal turbulence
 
-        names = outputs or [n for n in runner.names("output") if runner.varies(n)]
+        driven = [*drive.inputs, *(runner.commanded if controller is not None else ())]
+        names = outputs or [*filter(runner.varies, runner.names("output")), *dict.fromkeys(driven)]
         control = None
         if controller is not None:
             control = BladedController(
@@ -223,6 +225,8 @@ def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
         time = record.time[0] + np.arange(steps + 1) * step
         drive.inputs["Wind.Speed"] = np.interp(time, record.time, record.values[WIND])
         drive.driven_by["Wind.Speed"] = f"{record.origins[WIND].name} (coherent)"
+        if GUSTS in runner.variables:
+            drive.start[GUSTS] = 0.0
     elif (wind := _wind(record, runner.notes)) is not None:
         source_channels, speed = wind
         drive.driven_by["Wind.Speed"] = source_channels
