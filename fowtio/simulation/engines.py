@@ -325,7 +325,7 @@ class EventRunner(ExitStack):
             parameters["Sea.Seed"] = seed
         if case.turbulence:
             input_groups.append("turbulence")
-            parameters["Wind.Seed"] = seed
+            parameters |= {"Wind.Seed": seed, "Wind.GustGradients": 0}  # an event's wind is uniform
 
         if (key := (*input_groups, *speeds)) not in self._fmus:
             self._fmus[key] = self._export(input_groups, speeds)

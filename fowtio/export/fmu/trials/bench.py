@@ -17,7 +17,7 @@ STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
 LINEAR_MOORING = "Settings.LinearMooring"
 LINEAR = {"Settings.LinearDrag": 1, LINEAR_MOORING: 1, "Wave.DriftForces": 0.0}
 """Parameters that make the floater linear."""
-STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0}
+STEADY = {"Wind.TurbulenceIntensity": 0.0, "Wind.GustGradients": 0.0, "Rotor.PeriodicLoads": 0.0}
 STILL = {"Sea.Hs": 0.0, "Swell.Hs": 0.0}
 PLATFORM_CHANNELS = tuple(MOTION_CHANNELS[dof][0] for dof in PLATFORM_DOFS)
 _LISTED = 6  # errors in the text of a finding
