@@ -255,7 +255,7 @@ _MODES = {
         f" be {_range(equilibrium.PERIODS['surge'])} s."
     ),
     "published_period": (
-        "A natural period differs from the published period by more than"
+        "A natural period without wind and current differs from the published period by more than"
         f" {_percent(equilibrium.PUBLISHED_RTOL)}."
     ),
     "damping": (
