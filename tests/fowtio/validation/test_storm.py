@@ -37,7 +37,6 @@ def storm(trial):
     return assemble_study(fowtio.load(study))
 
 
-@pytest.mark.slow
 def test_a_storm_is_compared_with_quadratic_drag(storm):
     """Records of the model with quadratic drag itself: that variant has no error.
 

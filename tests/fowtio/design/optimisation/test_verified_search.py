@@ -201,7 +201,7 @@ def test_a_search_that_is_interrupted_at_once_has_a_report(cli, small_study, tmp
     assert (verdicts, next(iter(cells))) == ([fowtio.alerts.ATTENTION], "Unfinished")
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path):
     """Of three towers, one cannot be built, and one is cheaper than the winner but too weak.
 

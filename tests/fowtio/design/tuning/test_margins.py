@@ -42,7 +42,7 @@ def test_the_margins_of_a_third_order_loop(gain):
     assert found.modulus[0] == pytest.approx(np.sign(6 - gain) * modulus, rel=1e-3)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_the_loop_gain_is_that_of_the_exported_plant_and_the_gains_of_the_file(model):
     plant = fowtio.state_space(model, "waves", loop="open", headings=[])
     margins, _ = at_15(model, "waves")
